@@ -18,9 +18,8 @@ namespace asio = boost::asio;
 constexpr std::string_view edge_at_least_header = "X-Ledger-At-Least";
 
 bool is_billing(const Routed& routed) {
-    return routed.row && (routed.row->pattern == "/v1/keys/{key}:charge" ||
-                          routed.row->pattern == "/v1/keys/{key}:refund" ||
-                          routed.row->pattern == "/v1/verify:refund");
+    return routed.row &&
+           (routed.row->pattern.ends_with(":charge") || routed.row->pattern.ends_with(":refund"));
 }
 
 // Only the routes of checks tell a wrong method from an unknown path.

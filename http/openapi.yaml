@@ -287,7 +287,7 @@ paths:
       description: |
         Scope `workspaces:write`. A JSON merge patch (RFC 7396) of the workspace: objects are merged, arrays are
         replaced, and null clears a field. The slug can't be changed, and an environment that has keys can't be
-        removed.
+        removed. An environment that omits `free` keeps its value.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -345,6 +345,7 @@ paths:
       description: |
         Scope `workspaces:write`. The rules of an update apply, but an omitted field gets its default. Unlike a
         merge patch, this can put a `null` into `errors.body`. The workspace must exist, and keeps its `slug`.
+        An environment that omits `free` keeps its value.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1158,9 +1159,9 @@ paths:
         An owner has up to 200 characters, without control characters. Case matters, but invisible characters and
         the encoding of accents don't. keyledger neither logs nor stores the path. A new customer without `plan`
         starts on the workspace's `defaultPlan`. If neither the quota nor the plan has a `window`, it is `month`. A
-        time in `billingAnchor` is stored as its day in the quota's time zone. Closing the customer or moving them
-        to their `nextPlan` cancels it; after any other change of plan or calendar, it waits for the end of the new
-        period.
+        time in `billingAnchor` is stored as its day in the quota's time zone. Closing the customer cancels their
+        `nextPlan`. So does another `plan`, unless the request repeats `nextPlan`. After a change of calendar, it waits
+        for the end of the new period.
 
         An owner who has keys is adopted as in adoptCustomers. If the request states a plan or a limit, only
         `several_accounts` and `account_shared` refuse it: a plan that all keys share moves to the customer, and
@@ -1532,8 +1533,6 @@ paths:
       description: |
         Scope `keys:verify` or `keys:write`. Like chargeKey, for work that belongs to no key. `keyId` in the response
         is the customer's `id`.
-
-        Light edges don't forward this request.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -1591,7 +1590,7 @@ paths:
       description: |
         Scope `keys:verify` or `keys:write`. Takes up to `cost` units off the customer's bill; `refunded` says how many.
 
-        The bound is what they have used with any key. Light edges don't forward this request.
+        The bound is what they have used with any key.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -3047,11 +3046,13 @@ paths:
 
         With an `Idempotency-Key`, a repeated request gives nothing back and returns the same response.
 
-        Units of earlier windows come off the bill only, and `refunded` includes them. If the key has a customer, or
-        its account has its only quota, the bound is its usage since it joined them. For a plain account, its newest
-        4,096 charges and refunds count, until retention removes them. Unused leased units are not refunded. A
-        refund changes no rate limit or count of checks, and repeats no notice; an empty one appears as a charge of
-        0.
+        Units of earlier windows come off the bill, and `refunded` includes them. From ledger format 6 on, a customer
+        also gets back the credits that paid for units of this or the previous billing period. If the key has a
+        customer, or its account has its only quota, the bound is its usage since it joined them. A customer gets
+        back their newest units, whichever key used them, and no more than earlier refunds have left. In a statement's
+        `lines`, the refund comes off the key's environment as long as that has units left. A key of a free
+        environment gets back nothing. Unused leased units are not refunded. A refund changes no rate limit or count
+        of checks, and repeats no notice; an empty one appears as a charge of 0.
 
         The request waits up to 1.5 seconds for checks that are recorded after their response. With a long
         `usage.flush_interval` or `usage.report_interval`, make those checks `durable`. Credits spent in a window
@@ -5260,7 +5261,10 @@ paths:
         changeKey, rotateKey, retireSecrets and revokeKey, with the token in `Authorization`; for example
         `GET /portal/acme/v1/workspaces/acme/keys`. There, `GET /portal/acme/v1/session` has the session's bounds, and
         in `meters` the `plan`, `quota`, `rateLimit` and `suspended` of the owner's accounts. For a customer, it also has
-        `customer`, with `status`, `plan`, `nextPlan`, `nextPlanAt`, `period`, `expiresAt` and `keyRateLimit`.
+        `customer`, with `status`, `plan`, `nextPlan`, `nextPlanAt`, `period`, `expiresAt`, `keyRateLimit` and `paid`.
+        That has `fromPlan`, `fromCredits` and `overage` of the current statement, and is null if the customer has no
+        quota, the node doesn't know them, or the session is limited to an account, to resources or to some of the
+        paid environments. `freeEnvironments` lists the session's free environments, if it has any.
 
         A customer can set only `name`, `environment`, `scopes`, `resource`, `expiresAt` and `notBefore` of a key,
         and a `grace` of up to the workspace's `portal.maxGrace`. With the right `origins`, they also choose the
@@ -7209,8 +7213,8 @@ paths:
         rate limits.
 
         The request waits up to 1.5 seconds for a check that is recorded after its response. If the recorded usage
-        doesn't cover the check by then, the response is 409 `check_not_recorded`, and you can try again later.
-        400 `invalid_receipt` and 409 `receipt_expired` are final.
+        doesn't cover the check by then, the response is 409 `check_not_recorded`. Try again later, unless another
+        refund has already taken its units. 400 `invalid_receipt` and 409 `receipt_expired` are final.
       requestBody:
         required: true
         content:
@@ -9029,6 +9033,7 @@ components:
       schema:
         type: integer
     RateLimitRemaining:
+      description: For an allowed check, of the key's or its customer's rate limit, whichever has fewer checks left.
       schema:
         type: integer
     RateLimitReset:
@@ -9783,6 +9788,12 @@ components:
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
+        free:
+          type: [boolean, 'null']
+          x-omitempty: true
+          description: |
+            Checks and charges of its keys cost 0, and no quota applies to them. They are still recorded and
+            rate-limited. Earlier usage keeps its cost. Responses omit it unless it is true. Needs ledger format 6.
     ScopeEntry:
       type: object
       required: [name]
@@ -10809,7 +10820,7 @@ components:
             - type: 'null'
           x-omitempty: true
         nextPlan:
-          description: Applies at the end of the billing period.
+          description: Applies at the end of the billing period. A request that changes `plan` without it cancels it.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
@@ -11264,9 +11275,15 @@ components:
         - `KeyRehashed`: the token's SHA-256 has replaced the `oldHash` of `KeyCreated`
         - `KeyCredited`: the `units` that were added to the quota; negative if they were taken back
         - `KeyChanged` that starts a customer's next plan: also `effectiveAt`, the end of the period
+        - `KeyChanged` that replaces a `never` quota in debt: also `restingDebt`, which returns with that quota
         - `KeysUsed`: `rows` of checks. A row with `count` 0 is a charge, with what was `remaining` after it, or
           the units that a check took from an account. Rows of calendar quotas have `windowEnd`. From format 5 on, checks
-          of derived tokens have `derived`
+          of derived tokens have `derived`. From format 6 on, `billed` in a customer's row says what it adds to
+          `fromPlan`, `fromCredits` and `overage`. A refund or a payment of debt can take several rows of cost 0, each
+          with the time of the units that it concerns (`usedAt`). Checks of a day that retention had already removed
+          may have `reportedAt`. A row without `billed` may have `creditsSpent`, and `debtRefunded` of a resting debt.
+          In a refund, `billed` has `unitsEnvironment` if its units are of another `environment` than the request's key.
+          With `traded`, which is their split, older units pass from `environment` to `unitsEnvironment`
         - `RequestAnswered`: `count` alike admin requests between `first` and `last`: the `method` and `route`, the
           `workspace`, `keyId` or other `target`, the `status`, the `cause` of a refusal, the kind of `credential`, and
           its `secretVersion` or 0. Callers that are bound to a workspace don't see this event
@@ -11282,11 +11299,14 @@ components:
           read more than the first ledger format
         - `QuotaLeased`: a node may use `units` of the quota of `keyId` until a given time
         - `QuotaReturned`: how many units the node `spent`, and how many `units` it returned
+        - `QuotaRecounted`: from format 6 on, the corrected balance of `keyId` in its `window`: the units `spent`, its
+          `credits` or `debt`, and `creditsSpent`; `newWindows` is there after a change of calendar
         - `FormatRaised`: the operator, or the first start, moved the ledger to this `format`
         - `SettingsStated`: the security `settings` of the run `boot` of a `node` or light edge, as texts by name
         - `IdentitySet`: the new identity document
         - `RetentionSet`: the new retention rule
-        - `UsageSummarized`: the checks of each key so far, as a total and by day
+        - `UsageSummarized`: the checks of each key so far, as a total and by day. From format 6 on, customers have
+          `paid`, with `fromPlan`, `fromCredits` and `overage` by `day` and `environment`
         - `DetailsRemoved`: which details (`uses` of keys or `reads` of the history) are removed from events
           before the event `until`
         - `EventsArchived`: an archive (`label`) has all events before the event `until`
@@ -11321,7 +11341,7 @@ components:
              WebhookSet, NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed,
              EdgeGroupSet, EdgeStarted, EdgeStopped, UsageReported, FeedSealed,
              ReviewOpened, ReviewListed, ReviewDecided, ReviewClosed,
-             TokenKeySet, PlanSet, StatementsPosted]
+             TokenKeySet, PlanSet, StatementsPosted, QuotaRecounted]
     Event:
       type: object
       required: [seq, id, type, version, time, workspace, stream, revision, actor, requestId, reason, data,
@@ -11790,8 +11810,8 @@ components:
             $ref: '#/components/schemas/ProvedEntry'
         leases:
           description: |
-            With checks: `QuotaLeased` and `QuotaReturned` events of the key. Each is proved to be in the ledger,
-            but not that none is missing.
+            With checks: `QuotaLeased`, `QuotaReturned` and `QuotaRecounted` events of the key. Each is proved to be
+            in the ledger, but not that none is missing.
           type: array
           items:
             $ref: '#/components/schemas/ProvedEntry'
@@ -14943,7 +14963,12 @@ components:
               description: The account's ID, with `by=account`.
     Statement:
       type: object
-      description: One billing period of a customer, which excludes `until`. The units to bill are `cost + adjustments`.
+      description: |
+        One billing period of a customer, which excludes `until`. Its units are `cost + adjustments`. To leave out
+        prepaid ones, bill `fromPlan + overage` of all `lines`, or only their `overage` if a flat fee covers the plan.
+
+        `fromPlan`, `fromCredits`, `overage`, `status`, `plans` and `lines` are null below ledger format 6, and for
+        a period with units from before the ledger moved to it. Servers up to 0.4.0 omit them.
       required: [id, customer, owner, name, plan, from, until, timeZone, included, allowed, cost, credits, refunded,
                  adjustments, excess, environments, adjustmentsByEnvironment, gaps, final]
       properties:
@@ -14998,7 +15023,9 @@ components:
           description: The part of `cost + adjustments` that overdrafts allowed beyond the quota.
         environments:
           type: object
-          description: The cost by environment, without charges to the customer itself.
+          description: |
+            The cost by the environment of the key that was checked, charged or refunded. Unlike `lines`, it leaves out
+            charges and refunds to the customer itself.
           additionalProperties:
             type: integer
             format: int64
@@ -15016,6 +15043,96 @@ components:
         final:
           type: boolean
           description: Whether its numbers will never change again.
+        fromPlan:
+          type: [integer, 'null']
+          format: int64
+          minimum: 0
+          description: The part of `cost` within the limit of the customer's quota, or used without a quota.
+        fromCredits:
+          type: [integer, 'null']
+          format: int64
+          minimum: 0
+          description: The part of `cost` that the customer's credits paid.
+        overage:
+          type: [integer, 'null']
+          format: int64
+          minimum: 0
+          description: The rest of `cost`, which neither the limit nor credits covered.
+        status:
+          description: The customer's status at the end of the period, or now if it hasn't ended.
+          oneOf:
+            - $ref: '#/components/schemas/CustomerStatus'
+            - type: 'null'
+        plans:
+          type: [array, 'null']
+          description: In order of time. After 64 entries, a plan that returns joins its newest entry.
+          items:
+            $ref: '#/components/schemas/StatementPlan'
+        lines:
+          type: [array, 'null']
+          description: Those with `adjustment` add up to `adjustments`, and the others to `cost`.
+          items:
+            $ref: '#/components/schemas/StatementLine'
+    StatementPlan:
+      type: object
+      description: A part of a period with one plan and one limit, and its share of the statement's numbers.
+      required: [plan, from, until, included, cost, fromPlan, fromCredits, overage]
+      properties:
+        plan:
+          type: [string, 'null']
+          description: Null without a plan. After 96 entries, `*` stands for all further plans.
+        from:
+          $ref: '#/components/schemas/Time'
+        until:
+          $ref: '#/components/schemas/Time'
+        included:
+          type: [integer, 'null']
+          format: int64
+          minimum: 0
+          description: The quota's limit, if its window is the billing period. It isn't prorated.
+        cost:
+          type: integer
+          format: int64
+        fromPlan:
+          type: integer
+          format: int64
+        fromCredits:
+          type: integer
+          format: int64
+        overage:
+          type: integer
+          format: int64
+    StatementLine:
+      type: object
+      description: |
+        The units of one plan and environment; `cost` is `fromPlan + fromCredits + overage`. A refund or late report
+        stands under the plan and environment of the units that it concerns.
+      required: [plan, environment, adjustment, cost, fromPlan, fromCredits, overage]
+      properties:
+        plan:
+          type: [string, 'null']
+          description: Null without a plan. After 160 pairs of plan and environment, `*` stands for all further plans.
+        environment:
+          type: [string, 'null']
+          description: Null for charges to the customer itself.
+        adjustment:
+          type: boolean
+          description: |
+            Whether it corrects earlier periods. Its numbers can then be negative. A paid debt moves units out of
+            `overage`, at a `cost` of 0. If a key's refund undoes another environment's use of this period, two
+            adjustments that cancel out pass as many earlier units of the key's environment to that one.
+        cost:
+          type: integer
+          format: int64
+        fromPlan:
+          type: integer
+          format: int64
+        fromCredits:
+          type: integer
+          format: int64
+        overage:
+          type: integer
+          format: int64
     StatementList:
       type: object
       required: [items, environments, seq, count]

@@ -99,6 +99,7 @@ add_library(ledger STATIC
     policy/reviewed_rules.cpp
     policy/widening.cpp
     policy/billing.cpp
+    policy/customer_calendar.cpp
     policy/circumstances.cpp
     policy/ledger_view.cpp
     decide/decide_sessions.cpp
@@ -143,8 +144,10 @@ add_library(ledger STATIC
     decide/decide_plans.cpp
     rules/plan.cpp
     rules/billing_period.cpp
+    rules/statement_sums.cpp
     policy/terms.cpp
     policy/recount.cpp
+    policy/settlement.cpp
     values/quota_override.cpp
     decide/decide_revocations.cpp
     decide/decide_uses.cpp
@@ -167,6 +170,7 @@ add_library(ledger STATIC
     rules/key_fields.cpp
     rules/key_scopes.cpp
     rules/key_state.cpp
+    rules/key_terms.cpp
     values/ledger_format.cpp
     values/limits.cpp
     rules/node_formats.cpp
@@ -174,6 +178,7 @@ add_library(ledger STATIC
     values/calendar.cpp
     rules/quota.cpp
     rules/quota_lease.cpp
+    rules/units.cpp
     values/web_origin.cpp
     rules/retention.cpp
     rules/identity.cpp

@@ -10,7 +10,6 @@ add_library(projections STATIC
     history/admin_history.cpp
     indexes/access_rows.cpp
     replay/derived_check.cpp
-    history/departures.cpp
     history/descendant_search.cpp
     history/explanation.cpp
     export/cloud_event.cpp
@@ -63,15 +62,10 @@ add_library(projections STATIC
     tables/secret_uses.cpp
     history/running_period.cpp
     history/secret_use_search.cpp
-    history/unrefunded_units.cpp
-    history/spent_credits.cpp
     history/use_groups.cpp
-    history/former_quota.cpp
     history/limited_checks.cpp
-    history/net_units.cpp
     history/open_leases.cpp
     history/refusal_cause.cpp
-    history/refusal_search.cpp
     replay/snapshot.cpp
     replay/base_chunk.cpp
     export/review_json.cpp
@@ -85,6 +79,7 @@ add_library(projections STATIC
     statements/book_shelf.cpp
     statements/customer_book.cpp
     statements/open_books.cpp
+    statements/period_lines.cpp
     statements/statement_gaps.cpp
     statements/statement_search.cpp
     integrity/review_lists.cpp
@@ -114,6 +109,9 @@ add_library(projections STATIC
     usage/packed_sums.cpp
     usage/usage_index.cpp
     usage/last_refusals.cpp
+    usage/refusal_search.cpp
+    usage/unit_tally.cpp
+    usage/units_reading.cpp
     lists/key_filter.cpp
     lists/key_health.cpp
     lists/list_counts.cpp

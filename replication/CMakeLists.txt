@@ -85,6 +85,7 @@ add_library(replication STATIC
     sequencer/use_tallies.cpp
     commit/pending_flushes.cpp
     commit/pending_history.cpp
+    commit/readings.cpp
     sequencer/use_indexer.cpp
     sequencer/index_builder.cpp
     cluster/check_clock.cpp

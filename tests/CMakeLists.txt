@@ -126,6 +126,20 @@ if(KEYLEDGER_TESTS)
     target_link_libraries(limit_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_test_files(limit_tests)
 
+    add_executable(metering_tests
+        metering/books_test.cpp
+        metering/key_terms_test.cpp
+        metering/metered_ledger.cpp
+        metering/metering_model_test.cpp
+        metering/model_calendar.cpp
+        metering/steps.cpp
+        metering/stored_split_test.cpp
+        metering/units_reading_test.cpp
+        metering/unit_model.cpp)
+    target_link_libraries(metering_tests PRIVATE test_support Boost::json Catch2::Catch2WithMain)
+    set_target_properties(metering_tests PROPERTIES UNITY_BUILD OFF)
+    add_test_files(metering_tests)
+
     add_executable(proof_tests
         ledger/log/checkpoint_file_test.cpp
         ledger/proof/checkpoint_test.cpp
@@ -370,6 +384,7 @@ if(KEYLEDGER_TESTS)
         replication/raft/read_rounds_test.cpp
         replication/retention/retention_plan_test.cpp
         replication/retention/retention_test.cpp
+        replication/sequencer/parked_commands_test.cpp
         replication/sequencer/sequencer_disk_test.cpp
         replication/sequencer/sequencer_leading_test.cpp
         replication/sequencer/sequencer_reads_test.cpp

@@ -361,7 +361,7 @@ class Tree:
 # Entries: where event.capnp has what ties an event to others.
 FRAME = b"KL\0\1\0\0\0\1"
 ZEROS = (0,) * 14  # a struct has them behind its last number
-LEDGER_STREAM, KEY_STREAM, KEYS_USED, HEADS_SEALED, QUOTA_LEASES = 0, 1, 9, 14, (19, 20)
+LEDGER_STREAM, KEY_STREAM, KEYS_USED, HEADS_SEALED, QUOTA_LEASES = 0, 1, 9, 14, (19, 20, 48)
 
 # Each struct of event.capnp: its name, its words of numbers, and the struct that each pointer leads to.
 # The types of events come first, in the order of their numbers.
@@ -370,7 +370,7 @@ WorkspaceCreated 0 WorkspaceDocument
 WorkspaceChanged 0 WorkspaceDocument WorkspaceDocument
 KeyCreated 1 Settings - - - - Resource Moment -
 KeyScoped 0 - -
-KeyChanged 3 Settings Settings QuotaLimit QuotaLimit Moment
+KeyChanged 4 Settings Settings QuotaLimit QuotaLimit Moment
 KeyRotated 2 - -
 KeySuspended 2
 KeyResumed 0
@@ -396,7 +396,7 @@ ErasureFinished 2
 WebhookSet 5 - - EventSeq OlderWebhookSecret -
 NoticeRaised 6
 DeliveriesStated 4 [EventSeq] [EventSeq]
-KeyCredited 2
+KeyCredited 3
 KeyRehashed 0 - -
 EdgeGroupSet 3 - - - OlderEdgeToken
 EdgeStarted 4 - - -
@@ -414,12 +414,14 @@ StatementsPosted 2 [FinalStatement] [CustomerBook]
 RequestAnswered 6 - - - - - -
 FormatRaised 1
 SettingsStated 2 [NodeSetting]
+QuotaRecounted 8
 Event 10 - - - - - Idempotency - ActorIdentity
 Idempotency 0 - - [SharedCheck]
 SharedCheck 2 - -
 OlderWebhookSecret 3
-UseRow 21 - - - -
-StatedUse 10 Moment [StatedLease] [StatedSecret] [DayOfUse]
+UseRow 25 - - - - -
+StatedUse 10 Moment [StatedLease] [StatedSecret] [DayOfUse] [PaidDay]
+PaidDay 5 -
 StatedLease 7
 StatedSecret 3
 DayOfUse 5
@@ -441,7 +443,7 @@ WorkspaceDocument 6 - - - [Environment] [ScopeEntry] ErrorDialect Portal [Resour
 TokenPlace 0 - - -
 ResourceScopes 0 - -
 Portal 1 - [NamedText] [NamedText]
-Environment 0 - - RateLimit
+Environment 1 - - RateLimit
 ScopeEntry 0 - -
 ErrorDialect 0 - - [NamedText] [NamedText]
 NamedText 0 - -
@@ -463,10 +465,11 @@ NodeSetting 0 - -
 PlanTerms 0 - RateLimit QuotaLimit RateLimit
 AnchoredEnd 2
 FinalStatement 3 Statement
-CustomerBook 5 StatementTerms [Statement]
-Statement 7 StatementTerms [StatementLine]
+CustomerBook 6 StatementTerms [Statement] Moment
+Statement 8 StatementTerms [StatementLine] Moment [PlanSpan]
+PlanSpan 6 -
 StatementTerms 1 - -
-StatementLine 2 -
+StatementLine 8 - -
 """
 SHAPES = {
     name: (int(words), len(targets), [(i, to) for i, to in enumerate(targets) if to != "-"])

@@ -97,7 +97,7 @@ void PastReader::write_customer(JsonWriter& writer, KeyState customer, KeyUse us
         plans = tables_.workspace(customer.workspace).state.load()->plans;
     }
     const CalendarPeriod period = running_period(history_, customer, plans, at);
-    anticipate_next_plan(customer, use, plans, at);
+    anticipate_next_plan(customer, use, plans, at, tables_.formats()->agreed);
     write_customer_members(writer, customer, use, period, at);
 }
 

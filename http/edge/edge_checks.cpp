@@ -32,12 +32,17 @@ std::vector<ReservedPlace> reserve_places(const Tables& tables, const CheckBatch
     for (std::size_t i = 0; i < batch.uses.size(); ++i) {
         const auto& use = batch.uses[i];
         if (!use || use->is_further) continue;
-        for (const KeyEntry* entry = tables.find_digest(use->digest); entry;) {
-            const KeyState key = entry->state();
-            const std::optional<RateLimit> rate = rate_limit_of(tables, *entry, key);
-            if (rate && entry->rate.take(*rate, now)) places.push_back({i, &entry->rate, *rate});
-            entry = key.settings.account ? tables.find_key(*key.settings.account) : nullptr;
-        }
+        const KeyEntry* entry = tables.find_digest(use->digest);
+        if (!entry) continue;
+        const auto reserve = [&](RateCell& cell, const RateLimit& rate) {
+            if (cell.take(rate, now)) places.push_back({i, &cell, rate});
+        };
+        const KeyState key = entry->state();
+        const KeyTerms terms = terms_in(tables, *entry, key);
+        if (terms.rate) reserve(entry->rate, *terms.rate);
+        if (terms.burst) reserve(entry->burst(), *terms.burst);
+        if (terms.account_rate)
+            reserve(tables.find_key(terms.account->id)->rate, *terms.account_rate);
     }
     return places;
 }

@@ -277,7 +277,7 @@ void EdgeLimits::take_balances(const LimitsAnswer& answer) {
         // The counts of another revision would lose a credit, or the feed would add it again.
         const bool is_same =
             key.revision == balance.revision && key.plan.recounted_seq <= answer.seq;
-        const std::optional<RateLimit> rate = rate_limit_of(tables_, *entry, key);
+        const RateLimit* rate = terms_in(tables_, *entry, key).rate;
         if (rate && is_same) entry->rate.raise(balance.rate_bits, *rate, now());
         if (!key.quota()) continue;
         if (key.quota()->overdraft > 0 && answer.seq < tables_.balances().heard_seq()) continue;

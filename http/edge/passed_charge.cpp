@@ -1,5 +1,6 @@
 #include "http/edge/passed_charge.hpp"
 
+#include "http/client/server_url.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/verify/credential.hpp"
 #include "ledger/values/secret.hpp"
@@ -19,6 +20,24 @@ constexpr std::array charge_response_headers{"Idempotent-Replayed", "Retry-After
                                              "WWW-Authenticate",    "Content-Language",
                                              "Cache-Control",       "X-Keyledger-Refunded-Earlier"};
 
+// The path at the voter. What is outside the edge's group doesn't exist here.
+Result<std::string> charge_target(const Tables& tables, const Exchange& exchange) {
+    const auto& names = exchange.captures;
+    if (names.empty()) return std::string("/v1/verify:refund");
+    const char* action = exchange.request.path.ends_with("refund") ? ":refund" : ":charge";
+    if (names.size() == 1) {
+        const std::optional<KeyId> key = parse_key_id(names.front());
+        if (!key || !tables.find_key(*key)) return Rejection{Refusal::key_not_found};
+        return "/v1/keys/" + ledger::to_text(*key) + action;
+    }
+    return "/v1/workspaces/" + names.front() + "/customers/" + url_encoded(names.back()) + action;
+}
+
+bool names_unknown_workspace(const Tables& tables, const Exchange& exchange) {
+    const ReadGuard reading = tables.read();
+    return exchange.captures.size() > 1 && !tables.find_workspace(exchange.captures.front());
+}
+
 // The voter judges and counts the caller's key. But it sees the edge's address unless it trusts the
 // edge as a proxy, so the caller's address is tested here. Returns nothing if it has answered.
 std::optional<HttpCall> charge_call(const Tables& tables, const std::optional<Address>& address,
@@ -37,19 +56,14 @@ std::optional<HttpCall> charge_call(const Tables& tables, const std::optional<Ad
         answer_lacking_scope(exchange, "");
         return {};
     }
-    const bool has_receipt = exchange.captures.empty();
-    std::string target = "/v1/verify:refund";
-    if (!has_receipt) {
-        const std::optional<KeyId> key = parse_key_id(exchange.captures.front());
-        if (!key || !tables.find_key(*key)) {
-            answer_problem(exchange, Rejection{Refusal::key_not_found});
-            return {};
-        }
-        const char* action = exchange.request.path.ends_with("refund") ? ":refund" : ":charge";
-        target = "/v1/keys/" + ledger::to_text(*key) + action;
+    Result<std::string> target = charge_target(tables, exchange);
+    if (!target) {
+        answer_problem(exchange, target.error());
+        return {};
     }
+    const bool has_receipt = exchange.captures.empty();
     HttpCall call{.method = "POST",
-                  .target = std::move(target),
+                  .target = std::move(*target),
                   .headers = {{"Authorization", "Bearer " + std::string(credential.token)},
                               {"X-Request-Id", exchange.request_id}},
                   .body = std::string(exchange.request.body),
@@ -72,6 +86,9 @@ asio::awaitable<void> pass_charge(Upstream& upstream, const Authenticator& authe
                                   Exchange& exchange) {
     if (!exchange.read_leases->is_current())
         co_return answer_unavailable(exchange, ApiError::stale);
+    // Anyone may learn this, as from /v1/errors.
+    if (names_unknown_workspace(tables, exchange))
+        co_return answer_problem(exchange, no_such_workspace(exchange.captures.front()));
     if (!authenticator.is_known_admin(exchange.request))
         co_return answer_unauthenticated(exchange, "invalid_token");
     std::optional<HttpCall> call = charge_call(tables, address, exchange);

@@ -24,6 +24,7 @@ constexpr int undecided_verdicts_max = 8;
 // The gateway recipes give up after 800 ms.
 constexpr Duration fallback_after{500};
 constexpr Duration forwarder_tick{25};
+constexpr Duration first_undecided_pause{5};
 constexpr Duration unawaited_batch_pause{250};
 constexpr Duration unsettled_saved_every = std::chrono::seconds(1);
 constexpr Duration settling_time_max = std::chrono::seconds(2);
@@ -171,8 +172,9 @@ void CheckForwarder::work() {
 }
 
 void CheckForwarder::launch_checks() {
-    auto awaited = static_cast<std::size_t>(
-        std::ranges::count_if(flights_, [](const auto& lane) { return lane.second.is_awaited(); }));
+    auto awaited = static_cast<std::size_t>(std::ranges::count_if(flights_, [](const auto& lane) {
+        return !lane.second.is_resting && lane.second.is_awaited();
+    }));
     for (; !queue_.empty() && flights_.size() < check_lanes; ++awaited) {
         const bool is_full = queue_.size() >= batch_checks_max;
         if (awaited >= (is_full ? awaited_batches_max : route_.batches_wanted())) return;
@@ -225,7 +227,16 @@ asio::awaitable<void> CheckForwarder::fly(Flight& flight) {
         flight.is_sent = false;
         const auto* receipt = std::get_if<Receipt>(&result);
         if (receipt && receipt->checks.verdicts.size() == batch.uses.size()) {
-            if (!settle(flight, *receipt)) co_await sleep(2 * forwarder_tick);
+            if (settle(flight, *receipt)) break;
+            flight.is_resting = true;
+            work();
+            // Most next plans start within milliseconds, so the first pauses are short.
+            const int tries =
+                std::ranges::max_element(flight.waiters, {}, &Waiter::undecided)->undecided;
+            Duration pause = 2 * forwarder_tick;
+            if (receipt->checks.event) pause = std::min(pause, tries * first_undecided_pause);
+            // Resting batches must leave lanes for the other checks.
+            if (flights_.size() < check_lanes / 2) co_await sleep(pause);
             break;
         }
         const auto* why = std::get_if<Unavailable>(&result);
@@ -276,8 +287,9 @@ bool CheckForwarder::settle(Flight& flight, const Receipt& receipt) {
         if (is_unknown || verdict.kind == VerdictKind::undecided) {
             // Only an older leader leaves an outcome unknown, and it would count a repeat again.
             waiter.may_be_charged |= is_unknown || static_cast<bool>(charge);
-            if ((is_unknown && !waiter.slot) || ++waiter.undecided > undecided_verdicts_max)
-                refuse(waiter);
+            // A newer one may be starting the customer's next plan, so only the deadline counts.
+            const bool is_stuck = ++waiter.undecided > undecided_verdicts_max;
+            if ((is_unknown && !waiter.slot) || (is_stuck && !receipt.checks.event)) refuse(waiter);
             continue;
         }
         if (waiter.reply)

@@ -102,6 +102,7 @@ private:
         CheckBatch batch;
         std::vector<Waiter> waiters;  // one for each use
         bool is_sent = false;         // by the running attempt
+        bool is_resting = false;      // answered; its undecided checks wait for another batch
 
         bool is_awaited() const;
     };

@@ -35,6 +35,13 @@ std::string cost_detail(const JsonValue& row) {
     if (!has_remaining) return "a check took " + cost + " from account " + id;
     if (const JsonValue* const refunded = row.find("refunded"))
         return "refunded " + refunded->text + " to " + id + ", " + remaining->text + " left";
+    if (const JsonValue* const billed = row.find("billed"); billed && row.find("usedAt")) {
+        std::string parts;
+        for (const JsonValue& part : billed->items)
+            if (part.kind == JsonKind::number && part.text != "0")
+                append(parts, ", ", part.name + " " + part.text);
+        return "changed the bill of " + id + ": " + parts;
+    }
     return "charged " + cost + " to " + id + ", " + remaining->text + " left";
 }
 

@@ -113,8 +113,8 @@ private:
             const std::uint64_t seq = proved_.front_seq();
             const JsonValue event = *proved_.front();
             const std::string type = text_at(event, "type");
-            const bool is_detail =
-                type == "KeysUsed" || type == "QuotaLeased" || type == "QuotaReturned";
+            const bool is_detail = type == "KeysUsed" || type == "QuotaLeased" ||
+                                   type == "QuotaReturned" || type == "QuotaRecounted";
             if (is_detail && seq < run_.api.details_from()) {
                 if (!add(event, seq)) return false;
                 continue;

@@ -354,10 +354,10 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
      {"A receipt is valid for ten minutes after its check.",
       "Un recibo es válido durante diez minutos desde su comprobación."}},
     {Refusal::check_not_recorded, "check_not_recorded", ApiError::check_not_recorded,
-     {"The recorded usage doesn't cover this check. Its node may not have reported it yet, so try "
-      "again later.",
-      "El uso registrado no cubre esta comprobación. Puede que su nodo aún no la haya notificado; "
-      "inténtelo más tarde."}},
+     {"The recorded usage doesn't cover this check. If its node hasn't reported it yet, try "
+      "again later. If another refund has already taken its units, don't retry.",
+      "El uso registrado no cubre esta comprobación. Si su nodo aún no la ha notificado, "
+      "inténtelo más tarde. Si otro reembolso ya devolvió sus unidades, no lo reintente."}},
     {Refusal::edge_group_not_found, "edge_group_not_found", ApiError::not_found,
      {"No such edge group.",
       "No existe ese grupo de nodos ligeros."}},

@@ -20,6 +20,13 @@ std::int64_t unleased_units(const KeyEntry& entry, const QuotaLimit& quota, cons
     return std::min(quota_remaining(quota, use, now), quota_remaining(quota, entry.use(), now));
 }
 
+// If both are used up, the client must wait for the longer window.
+void show_burst_if_tighter(Check& check, std::uint32_t left) {
+    if (left >= check.rate_remaining) return;
+    check.rate = check.terms.burst;
+    check.rate_remaining = left;
+}
+
 }  // namespace
 
 void look_up_account(const Tables& tables, Check& check) {
@@ -32,32 +39,40 @@ void look_up_account(const Tables& tables, Check& check) {
     account.rate_remaining = 0;
     account.quota_remaining.reset();
     check.account = &account;
-    if (account.state.plan.key_rate_limit)
-        check.rate = effective_rate_limit(*check.state, *check.workspace, &account.state);
 }
 
-void follow_next_plan(Check& check) {
+void follow_next_plan(const Tables& tables, Check& check) {
     CheckedAccount& account = *check.account;
     if (!is_next_plan_due(account.state, check.now)) return;
     const Plans& plans = account.entry->workspace.state.load()->plans;
-    anticipate_next_plan(account.state, account.use, plans, check.now);
-    check.rate = effective_rate_limit(*check.state, *check.workspace, &account.state);
+    anticipate_next_plan(account.state, account.use, plans, check.now, tables.known_format());
 }
 
-const RateLimit* CheckRates::account_rate() const {
-    if (!check_.account) return nullptr;
-    const auto& rate = check_.account->state.rate_limit();
-    return rate ? &*rate : nullptr;
+CheckRates::Window CheckRates::own() const {
+    return {check_.key->id, check_.key->rate, *check_.terms.rate, shares_};
+}
+
+CheckRates::Window CheckRates::burst() const {
+    return {burst_id(check_.key->id), check_.key->burst(), *check_.terms.burst,
+            check_.draws_bursts ? shares_ : nullptr};
+}
+
+CheckRates::Window CheckRates::shared() const {
+    const KeyEntry& account = *check_.account->entry;
+    return {account.id, account.rate, *check_.terms.account_rate, shares_};
 }
 
 void CheckRates::read() {
-    const auto remaining = [this](const KeyEntry& entry, const RateLimit& limit) {
-        return shares_ ? shares_->remaining({entry.id, entry.rate, limit}, check_.now)
-                       : entry.rate.remaining(limit, check_.now);
+    const auto remaining = [this](const Window& window) {
+        const auto& [id, cell, limit, shares] = window;
+        return shares ? shares->remaining({id, cell, limit}, check_.now)
+                      : cell.remaining(limit, check_.now);
     };
-    if (check_.rate) check_.rate_remaining = remaining(*check_.key, *check_.rate);
-    if (const RateLimit* shared = account_rate())
-        check_.account->rate_remaining = remaining(*check_.account->entry, *shared);
+    const KeyTerms& terms = check_.terms;
+    check_.rate = terms.rate;
+    if (terms.rate) check_.rate_remaining = remaining(own());
+    if (terms.burst) show_burst_if_tighter(check_, remaining(burst()));
+    if (terms.account_rate) check_.account->rate_remaining = remaining(shared());
 }
 
 bool CheckRates::take() {
@@ -65,15 +80,15 @@ bool CheckRates::take() {
         read();
         return true;
     }
-    const RateLimit* shared = account_rate();
-    if (check_.rate) {
-        own_ = take_one(*check_.key, *check_.rate, Limit::rate);
-        if (!own_.is_taken() && shared) read();
+    const KeyTerms& terms = check_.terms;
+    if (terms.rate) {
+        own_ = take_one(own(), Limit::rate);
+        if (!own_.is_taken() && terms.account_rate) read();
         check_.rate_remaining = own_.left;
-        if (!own_.is_taken()) return false;
+        if (!own_.is_taken() || (terms.burst && !take_burst())) return false;
     }
-    if (!shared) return true;
-    shared_ = take_one(*check_.account->entry, *shared, Limit::account_rate);
+    if (!terms.account_rate) return true;
+    shared_ = take_one(shared(), Limit::account_rate);
     if (!shared_.is_taken()) {
         give_back();
         read();
@@ -82,12 +97,22 @@ bool CheckRates::take() {
     return shared_.is_taken();
 }
 
-RatePlace CheckRates::take_one(const KeyEntry& entry, const RateLimit& limit, Limit name) {
+[[gnu::noinline]] bool CheckRates::take_burst() {
+    burst_ = take_one(burst(), Limit::rate);
+    if (!burst_.is_taken()) {
+        give_back();
+        read();
+    }
+    show_burst_if_tighter(check_, burst_.left);
+    return burst_.is_taken();
+}
+
+RatePlace CheckRates::take_one(const Window& window, Limit name) {
+    const auto& [id, cell, limit, shares] = window;
     RatePlace place;
-    if (shares_)
-        place = shares_->take({entry.id, entry.rate, limit}, check_.now,
-                              check_.freshness != Freshness::current);
-    else if (const auto left = entry.rate.take(limit, check_.now))
+    if (shares)
+        place = shares->take({id, cell, limit}, check_.now, check_.freshness != Freshness::current);
+    else if (const auto left = cell.take(limit, check_.now))
         place = {RatePlace::Kind::own, *left};
     if (place.is_taken()) return place;
 
@@ -96,27 +121,29 @@ RatePlace CheckRates::take_one(const KeyEntry& entry, const RateLimit& limit, Li
     check_.lacks_places = place.kind == RatePlace::Kind::must_draw;
     if (check_.lacks_places && check_.wait) {
         check_.wait->need = LimitWait::Need::rate_places;
-        check_.wait->key = entry.id;
+        check_.wait->key = id;
     }
     return place;
 }
 
 void CheckRates::give_back() {
-    const auto undo = [this](const KeyEntry& entry, const RateLimit& limit, RatePlace place) {
-        if (shares_)
-            shares_->give_back({entry.id, entry.rate, limit}, place, check_.now);
+    const auto undo = [this](const Window& window, RatePlace place) {
+        const auto& [id, cell, limit, shares] = window;
+        if (shares)
+            shares->give_back({id, cell, limit}, place, check_.now);
         else
-            entry.rate.give_back(limit, check_.now);
+            cell.give_back(limit, check_.now);
     };
-    assert(check_.rate || !own_.is_taken());
-    if (own_.is_taken()) undo(*check_.key, *check_.rate, own_);
-    if (shared_.is_taken()) undo(*check_.account->entry, *account_rate(), shared_);
+    assert(check_.terms.rate || !own_.is_taken());
+    if (own_.is_taken()) undo(own(), own_);
+    if (burst_.is_taken()) undo(burst(), burst_);
+    if (shared_.is_taken()) undo(shared(), shared_);
 }
 
 bool pay_from_lease(QuotaPurses& purses, RateShares* shares, Check& check) {
     CheckedAccount* account = check.account;
-    const bool is_shared = account && account->state.quota();
-    if (is_shared == check.state->quota().has_value()) return false;
+    const bool is_shared = check.terms.account_quota != nullptr;
+    if (is_shared == (check.terms.quota != nullptr)) return false;
     const KeyState& payer = is_shared ? account->state : *check.state;
     const QuotaLimit& quota = *payer.quota();
     if (!quota.lease) return false;
@@ -142,10 +169,8 @@ bool pay_from_lease(QuotaPurses& purses, RateShares* shares, Check& check) {
 }
 
 bool has_overdrafts(const Check& check) {
-    const auto is_exact = [](const KeyState& key) {
-        return key.quota() && key.quota()->overdraft == 0;
-    };
-    return !is_exact(*check.state) && !(check.account && is_exact(check.account->state));
+    const auto is_exact = [](const QuotaLimit* quota) { return quota && quota->overdraft == 0; };
+    return !is_exact(check.terms.quota) && !is_exact(check.terms.account_quota);
 }
 
 bool pay_from_overdrafts(UseBatcher& uses, std::size_t thread, CountedUse use, RateShares* shares,
@@ -158,10 +183,10 @@ bool pay_from_overdrafts(UseBatcher& uses, std::size_t thread, CountedUse use, R
     std::array<Payer, 2> both;
     std::size_t count = 0;
     CheckedAccount* account = check.account;
-    if (const auto& quota = check.state->quota())
+    if (const QuotaLimit* quota = check.terms.quota)
         both.at(count++) = {*check.key, *quota, check.use, check.now};
-    if (account && account->state.quota())
-        both.at(count++) = {*account->entry, *account->state.quota(), account->use, check.now};
+    if (const QuotaLimit* quota = check.terms.account_quota)
+        both.at(count++) = {*account->entry, *quota, account->use, check.now};
     const std::span payers(both.data(), count);
     if (use.cost > 0) use.terms = overdraft_terms(payers, use.terms);
 
@@ -185,15 +210,15 @@ bool pay_from_overdrafts(UseBatcher& uses, std::size_t thread, CountedUse use, R
 }
 
 void subtract_overdrawn_units(const Overdrafts& overdrafts, Check& check) {
-    const auto subtract = [&](const KeyEntry& entry, const KeyState& key, const KeyUse& use,
+    const auto subtract = [&](const KeyEntry& entry, const QuotaLimit* quota, const KeyUse& use,
                               std::optional<std::int64_t>& left) {
-        const auto& quota = key.quota();
         if (quota && quota->overdraft > 0)
             left = overdrafts.remaining({entry, *quota, use, check.now}, left, check.now);
     };
-    subtract(*check.key, *check.state, check.use, check.quota_remaining);
+    subtract(*check.key, check.terms.quota, check.use, check.quota_remaining);
     if (CheckedAccount* account = check.account)
-        subtract(*account->entry, account->state, account->use, account->quota_remaining);
+        subtract(*account->entry, check.terms.account_quota, account->use,
+                 account->quota_remaining);
 }
 
 void wait_for_balances(Check& check) {
@@ -208,15 +233,15 @@ void add_held_units(const QuotaPurses& purses, Check& check) {
     const auto add = [&](const KeyEntry& entry, const KeyState& key, const KeyUse& use,
                          std::optional<std::int64_t>& left) {
         const auto& quota = key.quota();
-        if (!quota || !quota->lease) return;
+        if (!quota->lease) return;
         const auto held = static_cast<std::int64_t>(purses.held(key, check.now));
         if (held == 0) return;
         // The leader's verdict may be older than the lease too.
         const std::int64_t in_tables = unleased_units(entry, *quota, use, check.now);
         left = std::min(left.value_or(in_tables), in_tables) + held;
     };
-    add(*check.key, *check.state, check.use, check.quota_remaining);
-    if (CheckedAccount* account = check.account)
+    if (check.terms.quota) add(*check.key, *check.state, check.use, check.quota_remaining);
+    if (CheckedAccount* account = check.account; check.terms.account_quota)
         add(*account->entry, account->state, account->use, account->quota_remaining);
 }
 

@@ -11,7 +11,7 @@ namespace keyledger { inline namespace http {
 // Sets `check.account`, and imposes its standing on `check.state`, which names an account.
 void look_up_account(const Tables& tables, Check& check);
 // For a check with an account, once its time is known.
-void follow_next_plan(Check& check);
+void follow_next_plan(const Tables& tables, Check& check);
 
 // A check's places in the rate windows of its key and its account.
 class CheckRates {
@@ -19,19 +19,28 @@ public:
     // Only a light edge has shares.
     CheckRates(Check& check, RateShares* shares) : check_(check), shares_(shares) {}
 
-    // Sets what is left in both windows.
+    // Sets what is left in its windows.
     void read();
-    // Takes a place in both windows or in neither. False: the check is denied, or must wait.
+    // Takes a place in all windows or in none. False: the check is denied, or must wait.
     bool take();
     void give_back();
 
 private:
-    const RateLimit* account_rate() const;
-    RatePlace take_one(const KeyEntry& entry, const RateLimit& limit, Limit name);
+    struct Window {
+        KeyId id;
+        RateCell& cell;
+        const RateLimit& limit;
+        RateShares* shares;  // null: this node counts alone
+    };
+    Window own() const;
+    Window burst() const;
+    Window shared() const;
+    bool take_burst();
+    RatePlace take_one(const Window& window, Limit name);
 
     Check& check_;
     RateShares* shares_;
-    RatePlace own_, shared_;
+    RatePlace own_, burst_, shared_;
 };
 
 // Pays from this node's lease, if exactly one of the two has a quota and that is leased. False if

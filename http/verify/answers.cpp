@@ -72,9 +72,8 @@ struct QuotaText {
 };
 
 // `left` is what this check left, although others may have spent more since.
-void append_quota(std::string& body, const KeyState& key, const KeyUse& use,
+void append_quota(std::string& body, const QuotaLimit* quota, const KeyUse& use,
                   std::optional<std::int64_t> left, Timestamp now) {
-    const auto& quota = key.quota();
     body += quota ? std::string_view(R"(,"quota":)") : std::string_view(R"(,"quota":null)");
     if (!quota) return;
     QuotaBalance balance = quota_balance(*quota, use, now);
@@ -117,15 +116,14 @@ std::string_view plan_for_gateway(const Check& check) {
 
 // The key's quota, then its account's limits and its customer.
 void append_quota_and_account(std::string& body, const Check& check) {
-    append_quota(body, *check.state, check.use, check.quota_remaining, check.now);
+    append_quota(body, check.terms.quota, check.use, check.quota_remaining, check.now);
     if (!check.account) return;
     const CheckedAccount& account = *check.account;
     body += R"(,"account":{"id":")";
     append_text(body, account.state.id);
     body += R"(","rateLimit":)";
-    const auto& rate = account.state.rate_limit();
-    append_rate(body, rate ? &*rate : nullptr, account.rate_remaining, check.now);
-    append_quota(body, account.state, account.use, account.quota_remaining, check.now);
+    append_rate(body, check.terms.account_rate, account.rate_remaining, check.now);
+    append_quota(body, check.terms.account_quota, account.use, account.quota_remaining, check.now);
     body += '}';
     append_checked_customer(body, check);
 }
@@ -166,7 +164,7 @@ void append_valid(std::string& body, const Check& check) {
         body += '"';
     append_all(body, R"(],"metadata":)", metadata.empty() ? "null" : metadata, R"(,"rateLimit":)");
     append_rate(body, check.rate, check.rate_remaining, check.now);
-    if (!key.quota() && !check.account) {
+    if (!check.terms.quota && !check.account) {
         body += R"(,"quota":null})";
         return;
     }
@@ -267,11 +265,11 @@ void answer_me(Exchange& exchange, const Check& check, const Tables& tables) {
     KeyUse use = check.use;
     if (check.quota_remaining) {
         const std::int64_t held =
-            *check.quota_remaining - quota_remaining(*check.state->quota(), use, check.now);
+            *check.quota_remaining - quota_remaining(*check.terms.quota, use, check.now);
         if (held >= 0) {
             use.quota_spent -= std::min(static_cast<std::uint64_t>(held), use.quota_spent);
         } else {  // it has allowed them from an overdraft
-            const QuotaLimit& quota = *check.state->quota();
+            const QuotaLimit& quota = *check.terms.quota;
             const Timestamp end =
                 quota_resets_at(quota, use.quota_window, check.now).value_or(Timestamp::max());
             enter_window(use, window_number(quota, check.now, end.time_since_epoch().count()));
@@ -281,6 +279,10 @@ void answer_me(Exchange& exchange, const Check& check, const Tables& tables) {
     // Derived tokens go to the customer's own users, who needn't learn about the customer.
     KeyState shown = *check.state;
     if (check.derived) shown.settings.owner = shown.settings.metadata = "";
+    if (!check.terms.quota) {
+        shown.settings.quota.reset();
+        shown.plan.quota.reset();
+    }
     std::string body;
     append_key(body, shown, use, check.now, tables.secret_uses().times(shown, check.use),
                KeyReader::holder);

@@ -4,6 +4,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/judge.hpp"
+#include "ledger/rules/key_terms.hpp"
 #include "ledger/values/outcome.hpp"
 #include "projections/tables/tables.hpp"
 
@@ -38,7 +39,7 @@ struct CheckedAccount {
 };
 
 // What an earlier, allowed check of the same request has paid.
-struct PaidUnits {
+struct EarlierPayment {
     KeyId key;
     std::uint64_t units = 0;
 };
@@ -57,7 +58,7 @@ struct CheckRequest {
     bool needs_current = false;    // never judged by a stale node, whatever the workspace says
     bool wants_answer = false;     // verify also returns the response for the client
     bool wants_receipt = false;    // with which the caller can take the check back
-    std::optional<PaidUnits> paid;
+    std::optional<EarlierPayment> paid;
     // The client's own request, if that is what came. Few keys need its origin, so it is read late.
     const Request* client = nullptr;
 };
@@ -102,10 +103,13 @@ struct Check {
     // Set for a derived token. `state` is then narrowed by it, and `digest` is the key's.
     const CheckedToken* derived = nullptr;
 
+    KeyTerms terms;
+
     // Its limits, right after this check was counted.
-    const RateLimit* rate = nullptr;
+    const RateLimit* rate = nullptr;  // `terms.rate`, or `terms.burst` if that has less room
     std::uint32_t rate_remaining = 0;
     Limit exceeded = Limit::none;  // the one that denied it: ask exceeded_limit()
+    bool draws_bursts = false;     // a light edge's leader hands out places for `terms.burst`
     bool lacks_places = false;     // denied only because a light edge couldn't draw more
     std::optional<std::int64_t> quota_remaining;
     bool lacks_balances = false;  // a light edge has not asked what is left of the quotas

@@ -12,7 +12,7 @@ namespace keyledger { inline namespace http {
 namespace {
 
 // A key's ID, a space, and a number of units.
-std::optional<PaidUnits> parse_paid_units(std::string_view text) {
+std::optional<EarlierPayment> parse_paid_units(std::string_view text) {
     const std::size_t space = text.find(' ');
     if (space == std::string_view::npos) return {};
     const std::optional<KeyId> key = parse_key_id(text.substr(0, space));
@@ -20,7 +20,7 @@ std::optional<PaidUnits> parse_paid_units(std::string_view text) {
     const char* const last = text.data() + text.size();
     const auto [end, error] = std::from_chars(text.data() + space + 1, last, units);
     if (!key || error != std::errc() || end != last || units > cost_max) return {};
-    return PaidUnits{*key, units};
+    return EarlierPayment{*key, units};
 }
 
 }  // namespace

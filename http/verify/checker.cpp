@@ -15,6 +15,7 @@
 #include "ledger/values/secret.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <span>
 #include <string>
 #include <utility>
@@ -55,20 +56,16 @@ std::string_view joined(std::span<const std::string_view> scopes, std::string& b
             .resource = resource,
             .address = address ? &*address : nullptr,
             .spends = spent && !check.skips_rate,
-            .cost = spent ? check.cost : 0,
+            .cost = spent ? check.terms.cost_of(check.cost) : 0,
             .time = check.now,
             .terms = terms};
 }
 
-bool takes_units(const Check& check) {
-    return check.state->quota() || (check.account && check.account->state.quota());
-}
-
 bool has_exact_quota(const Check& check) {
-    const auto is_exact = [](const KeyState& key) {
-        return key.quota() && !key.quota()->lease && key.quota()->overdraft == 0;
+    const auto is_exact = [](const QuotaLimit* quota) {
+        return quota && !quota->lease && quota->overdraft == 0;
     };
-    return is_exact(*check.state) || (check.account && is_exact(check.account->state));
+    return is_exact(check.terms.quota) || is_exact(check.terms.account_quota);
 }
 
 // The caller of a check is judged and counted by `keys:verify`, unless its key names `keys:check`.
@@ -98,10 +95,22 @@ bool needs_verify_scope(const Check& check) {
 // Inlined, so that its second caller costs ordinary checks nothing.
 [[gnu::always_inline]] inline void complete_check(const Tables& tables, Check& check) {
     check.use = check.key->use();
-    check.rate = effective_rate_limit(*check.state, *check.workspace);
     if (check.state->settings.account) [[unlikely]]
         look_up_account(tables, check);
     complete_question(check);
+}
+
+// The time of the check is known by now.
+[[gnu::always_inline]] inline void resolve_terms(const Tables& tables, Check& check) {
+    const KeyState* account = nullptr;
+    if (check.account) [[unlikely]] {
+        follow_next_plan(tables, check);
+        account = &check.account->state;
+    }
+    std::construct_at(&check.terms, *check.state, *check.workspace, account);  // saves a copy
+    check.rate = check.terms.rate;
+    if (check.terms.burst) [[unlikely]]
+        check.draws_bursts = tables.known_format() >= burst_draws_format;
 }
 
 [[gnu::noinline]] void find_derived(const Tables& tables, std::string_view token, Check& check) {
@@ -151,8 +160,7 @@ void Checker::decide(Check& check, std::size_t thread, const ReadLeaseHolder* ho
     check.now = now();
     if (check.asked.paid) [[unlikely]]
         deduct_paid_units(check);
-    if (check.account) [[unlikely]]
-        follow_next_plan(check);
+    if (check.key) resolve_terms(tables_, check);
     if (check.derived) [[unlikely]] {
         check.outcome = judge_narrowed(
             {*check.state, *check.secret, *check.workspace, *check.question, check.now},
@@ -186,7 +194,7 @@ void Checker::decide(Check& check, std::size_t thread, const ReadLeaseHolder* ho
     }
 
     const bool spends = check.asked.spends && check.outcome == Outcome::valid;
-    if (spends && (takes_units(check) || check.asked.durable)) {
+    if (spends && (check.terms.has_quota() || check.asked.durable)) {
         // The leader judges only the key, so this node must vouch for a derived token.
         if (is_stale && check.derived) return;
         // A commit needs no read lease.
@@ -268,7 +276,7 @@ bool Checker::tolerates_stale(const Check& check) const {
 // For a check that takes nothing. A light edge sees no uses, so it asks what is left of a quota.
 void Checker::read_limits(Check& check) const {
     CheckRates(check, shares_).read();
-    if (!takes_units(check)) return;
+    if (!check.terms.has_quota()) return;
     add_held_units(purses_, check);
     subtract_overdrawn_units(uses_.overdrafts(), check);
     check.lacks_balances = upstream_ && !(check.wait && check.wait->has_balances);
@@ -277,7 +285,7 @@ void Checker::read_limits(Check& check) const {
 
 // Key IDs differ between ledgers, so a payment in another ledger counts for nothing.
 void Checker::deduct_paid_units(Check& check) const {
-    const PaidUnits& paid = *check.asked.paid;
+    const EarlierPayment& paid = *check.asked.paid;
     if (!check.key || check.key->id != paid.key) return;
     check.cost -= std::min(check.cost, paid.units);
     check.skips_rate = check.cost == 0 || leader_knows_further_checks();
@@ -377,12 +385,11 @@ void Checker::decide_committed(Check& check, const Digest& digest, const UseVerd
     check.now = now();
     if (check.asked.paid) [[unlikely]]
         deduct_paid_units(check);
-    if (check.account) [[unlikely]]
-        follow_next_plan(check);
+    if (check.key) resolve_terms(tables_, check);
     if (check.key) {
         check.outcome = verdict.outcome;
         CheckRates(check, shares_).read();
-        if (check.state->quota()) check.quota_remaining = verdict.quota_remaining;
+        if (check.terms.quota) check.quota_remaining = verdict.quota_remaining;
         check.exceeded = verdict.exceeded;
         if (check.account) check.account->quota_remaining = verdict.account_remaining;
         add_held_units(purses_, check);

@@ -236,7 +236,7 @@ bool DataPlane::awaits_receipt_key(DataRoute route, const Exchange& exchange) {
 // A caller without a key gets none, because whoever saw that receipt could use it.
 void DataPlane::add_receipt(const Check& check, const std::optional<KeyedCheck>& keyed,
                             CheckProgress& progress, Exchange& exchange) {
-    if (check.outcome != Outcome::valid || check.cost == 0 ||
+    if (check.outcome != Outcome::valid || check.terms.cost_of(check.cost) == 0 ||
         progress.caller.key != CallerKey::shown || check.state->workspace == system_slug)
         return;
     const ReceiptKey* key = receipt_keys_.current(check.now);

@@ -50,13 +50,13 @@ public:
     explicit AppliedLimits(const Check& check) {
         const Timestamp now = check.now;
         if (check.rate) add(rate_of(Limit::rate, *check.rate, check.rate_remaining, now));
-        if (const auto* key = check.state; key && key->quota() && !check.lacks_balances)
-            add(quota_of(Limit::quota, *key->quota(), check.use, check.quota_remaining, now));
+        if (const QuotaLimit* quota = check.terms.quota; quota && !check.lacks_balances)
+            add(quota_of(Limit::quota, *quota, check.use, check.quota_remaining, now));
         const CheckedAccount* account = check.account;
         if (!account) return;
-        if (const auto& rate = account->state.rate_limit())
+        if (const RateLimit* rate = check.terms.account_rate)
             add(rate_of(Limit::account_rate, *rate, account->rate_remaining, now));
-        if (const auto& quota = account->state.quota(); quota && !check.lacks_balances)
+        if (const QuotaLimit* quota = check.terms.account_quota; quota && !check.lacks_balances)
             add(quota_of(Limit::account_quota, *quota, account->use, account->quota_remaining,
                          now));
     }
@@ -74,6 +74,13 @@ private:
     std::array<LimitState, 4> limits_;
     std::size_t size_ = 0;
 };
+
+// The rate limit that will deny a check first.
+Limit tighter_rate(const Check& check) {
+    const bool is_shared = check.terms.account_rate &&
+                           (!check.rate || check.account->rate_remaining < check.rate_remaining);
+    return is_shared ? Limit::account_rate : Limit::rate;
+}
 
 void append_policy(std::string& out, const LimitState& state) {
     append_all(out, "\"", to_text(state.name), "\";q=", Digits(state.limit));
@@ -158,19 +165,15 @@ Timestamp quota_allows_at(const Check& check, const QuotaLimit& quota, const Key
 }  // namespace
 
 void append_limit_headers(std::string& headers, const Check& check) {
-    const bool has_quota = check.state && check.state->quota();
-    if (!has_quota && !check.account) {
+    if (!check.terms.quota && !check.account) {
         if (check.rate) append_rate_alone(headers, *check.rate, check.rate_remaining, check.now);
         return;
     }
     const AppliedLimits limits(check);
     if (limits.begin() == limits.end()) return;
-    for (const Limit name : {exceeded_limit(check), Limit::rate, Limit::account_rate}) {
-        const LimitState* shown = limits.find(name);
-        if (!shown) continue;
-        append_single(headers, *shown);
-        break;
-    }
+    const LimitState* shown = limits.find(exceeded_limit(check));
+    if (!shown) shown = limits.find(tighter_rate(check));
+    if (shown) append_single(headers, *shown);
     std::string_view before = "RateLimit-Policy: ";
     for (const LimitState& limit : limits) {
         headers += std::exchange(before, ", ");
@@ -189,12 +192,12 @@ std::optional<std::uint64_t> retry_after_seconds(const Check& check) {
     Timestamp latest = check.now;
     const auto wait_for = [&latest](Timestamp time) { latest = std::max(latest, time); };
     if (check.rate) wait_for(rate_allows_at(check, Limit::rate, *check.rate, check.rate_remaining));
-    if (const auto& quota = check.state->quota())
+    if (const QuotaLimit* quota = check.terms.quota)
         wait_for(quota_allows_at(check, *quota, check.use, check.quota_remaining));
     if (const CheckedAccount* account = check.account) {
-        if (const auto& rate = account->state.rate_limit())
+        if (const RateLimit* rate = check.terms.account_rate)
             wait_for(rate_allows_at(check, Limit::account_rate, *rate, account->rate_remaining));
-        if (const auto& quota = account->state.quota())
+        if (const QuotaLimit* quota = check.terms.account_quota)
             wait_for(quota_allows_at(check, *quota, account->use, account->quota_remaining));
     }
     if (latest == never_allowed) return {};

@@ -311,6 +311,9 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeKey& comman
         changed = difference(key->settings, bounded.settings, bounded.changed);
     }
     KeySettings after = changed_settings(key->settings, changed);
+    // The next plan was chosen to follow the old one.
+    if (changed.has(Setting::plan) && (command.changed & bit_of(Setting::next_plan)) == 0)
+        after.next_plan.clear();
     yield_to_first_plan(given, *key, command.changed, after);
     TRY(settle_terms(given, key->workspace, key->settings, after));
     changed = difference(key->settings, after);

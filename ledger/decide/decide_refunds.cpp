@@ -1,11 +1,15 @@
 #include "ledger/decide/decide_refunds.hpp"
 
 #include "ledger/policy/billing.hpp"
+#include "ledger/policy/customer_calendar.hpp"
 #include "ledger/policy/recount.hpp"
+#include "ledger/policy/settlement.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/rules/billing_period.hpp"
+#include "ledger/rules/evolve.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 #include <utility>
 #include <vector>
@@ -21,10 +25,11 @@ UseRow counted_refund_row(const Circumstances& given, const KeyState& payer, std
     UseRow row = spending_row(given, payer, 0);
     if (payer.quota()) {
         const KeyUse use = given.state.use(payer.id);
-        const auto debt = static_cast<std::uint64_t>(std::max<std::int64_t>(-use.credits, 0));
         const auto room = static_cast<std::uint64_t>(credits_max - use.credits);
-        const std::uint64_t recredited = std::min({units, std::max(use.beyond_limit, debt), room});
+        const std::uint64_t recredited =
+            std::min({units, std::max(use.beyond_limit, debt_of(use)), room});
         row.recredited = static_cast<std::uint32_t>(recredited);
+        state_spent_credits(given, payer, use.credits, use.credits + row.recredited, row);
         units = std::min(units, recredited + use.quota_spent);
     }
     row.refunded = static_cast<std::uint32_t>(units);
@@ -45,15 +50,66 @@ bool counts_only_own_units(const Circumstances& given, const KeyState& key) {
     return !key.is_account() && !key.quota()->lease && given.state.quota_leases(key.id).empty();
 }
 
+bool states_split(const Circumstances& given, const KeyState* payer) {
+    return payer != nullptr && payer->is_customer() && given.state.formats().agreed >= split_format;
+}
+
+// Whoever paid for a check at that time, even if the key has moved since.
+const KeyState* account_of_check(const Circumstances& given, const KeyState& key, Timestamp time) {
+    const DecisionHistory& history = given.state.history();
+    const bool may_have_moved = key.seq != key.created_seq && key.seq > history.seq_at(time);
+    const auto id = may_have_moved ? history.account_at(key.id, time) : key.settings.account;
+    return id ? given.state.key(*id) : nullptr;
+}
+
 // How many of the units the key has used for that payer since then. A quota's counts are no bound
 // on their own, because they can include the unused units of a lease that was lost.
 std::uint64_t recorded_part(const Circumstances& given, const KeyState& key, const KeyState& payer,
                             std::uint64_t units, Timestamp since = {}) {
     UnitsQuestion question{.key = key.id, .since = since, .enough = units};
+    // The question stays the same while other refunds lower `units`.
+    if (const auto* command = std::get_if<RefundKey>(&given.submission.command))
+        question.enough = command->cost;
     // An account that the portal created has taken over the balance of the key that it names.
     const auto& founder = payer.settings.resource;
     question.in_account = payer.id != key.id && !(founder && founder->id == to_text(key.id));
-    return given.state.history().unrefunded_units(question);
+    // An opening bill has what the key had used before it joined.
+    if (question.in_account && states_split(given, &payer) &&
+        key.created_at < payer.settings.customer_since) {
+        const KeyState* first =
+            account_of_check(given, key, *payer.settings.customer_since - Duration(1));
+        question.with_owner = first != nullptr && first->id == payer.id;
+        question.in_account = !question.with_owner;
+    }
+    return std::min(given.state.history().units(question).units, units);
+}
+
+// How many of the key's newest units, or of those of a check, lessen a resting debt. The present
+// quota hasn't counted them.
+RestingDebt resting_part(const Circumstances& given, const KeyState& key, const KeyState& payer,
+                         std::uint64_t units, std::optional<Timestamp> check = {}) {
+    if (payer.revision == 1 || payer.is_customer() || given.state.formats().agreed < split_format)
+        return {};
+    const DecisionHistory& history = given.state.history();
+    RestingDebt debt =
+        resting_debt(history.units({.key = payer.id, .asked = UnitsAsked::changes}).changes);
+    if (debt.units == 0 || check > debt.since) return {};
+    if (!check) {
+        const UnitsQuestion later{.key = key.id, .since = debt.since, .after_seq = debt.seq};
+        units = less_or_zero(recorded_part(given, key, payer, units), history.units(later).units);
+    }
+    debt.units = std::min(debt.units, units);
+    return debt;
+}
+
+// The refund is the first of the events.
+void lessen_resting_debt(const Circumstances& given, const KeyId& payer, const RestingDebt& part,
+                         std::vector<Draft>& events) {
+    if (part.units == 0) return;
+    UseRow row = part.refund_row();
+    for (const UseRow& refund : std::get<KeysUsed>(events.front().body).rows)
+        if (refund.key == payer) row.balance = refund.balance;
+    append_bills(given, payer, {std::move(row)}, events);
 }
 
 // Gives the payer's quota those of the units that the key has used in its current window.
@@ -63,6 +119,7 @@ UseRow restoring_row(const Circumstances& given, const KeyState& key, const KeyS
         const Timestamp start = quota_window_start(*quota, given.now, calendar_of(given, *quota));
         units = recorded_part(given, key, payer, units, start);
     }
+    if (payer.quota()) units -= resting_part(given, key, payer, units).units;
     return refund_row(given, payer, units);
 }
 
@@ -115,6 +172,67 @@ Decision refund_decision(const Circumstances& given, const KeyState& key,
     return decision;
 }
 
+// `rows` has the key's row, unless the refund is to the customer itself.
+Decision settled_refund(const Circumstances& given, const KeyState& customer,
+                        Settlement& settlement, std::vector<UseRow> rows, UseRow own) {
+    const std::uint64_t earlier = std::max(own.unrestored, rows.empty() ? 0 : rows[0].unrestored);
+    rows.push_back(std::move(own));
+    Decision decision = billed(given, std::move(rows));
+    decision.refunded_earlier = std::max(earlier, settlement.refunded_late());
+    UseRow& row = std::get<KeysUsed>(decision.events.front().body).rows.back();
+    KeyUse replayed = given.state.use(customer.id);
+    if (const auto& quota = customer.quota()) {
+        evolve(replayed, row, &*quota, given.state.next_seq());
+        row.balance = quota_balance(*quota, settlement.use(), given.now);
+    }
+    settlement.append_to(decision.events, replayed);
+    return decision;
+}
+
+Decision refund_customer(const Circumstances& given, const KeyState& key, const KeyState& customer,
+                         std::uint64_t units) {
+    Settlement settlement(given, customer);
+    settlement.find(LotFilter{}, units);
+    if (!key.is_customer()) units = recorded_part(given, key, customer, units);
+    UseRow own = settlement.refund(units, key.is_customer() ? std::string() : key.environment);
+    std::vector<UseRow> rows;
+    if (!key.is_customer())
+        extend_refund(rows.emplace_back(restoring_row(given, key, key, own.refunded)),
+                      own.refunded);
+    return settled_refund(given, customer, settlement, std::move(rows), std::move(own));
+}
+
+// The row that has a check begins no earlier.
+Timestamp earliest_row_of(Timestamp check) {
+    return check - check.time_since_epoch() % std::chrono::minutes(15);
+}
+
+// If another refund has taken the check's units, or the leader's clock is ahead, the newest count.
+Result<Decision> refund_customers_check(const Circumstances& given, const KeyState& key,
+                                        const KeyState& customer, UseRow row, Timestamp time) {
+    const std::uint64_t units = row.refunded;
+    Settlement settlement(given, customer);
+    if (settlement.find({key.environment, {}, time}, units, earliest_row_of(time)) < units)
+        settlement.find(LotFilter{}, units);
+    UseRow own = settlement.refund(units, key.environment);
+    // An opening bill has no checks of earlier periods.
+    if (own.refunded < units && time > customer.settings.customer_since)
+        return Rejection{Refusal::check_not_recorded};
+    return settled_refund(given, customer, settlement, {std::move(row)}, std::move(own));
+}
+
+// Zero unless the key still has that many units at the time of the check.
+Timestamp time_of_units(const Circumstances& given, const KeyState& key, std::uint64_t units,
+                        Timestamp time) {
+    if (given.state.formats().agreed < split_format) return {};
+    const UnitsAnswer found = given.state.history().units({.key = key.id,
+                                                           .since = earliest_row_of(time),
+                                                           .enough = units,
+                                                           .asked = UnitsAsked::lots,
+                                                           .filter = {.until = time}});
+    return found.units == units ? std::min(time, given.now) : Timestamp{};
+}
+
 bool was_customer_at(const KeyState& payer, Timestamp time) {
     return payer.is_customer() && time > payer.settings.customer_since;
 }
@@ -126,12 +244,14 @@ Result<UseRow> taken_back_row(const Circumstances& given, const KeyState& payer,
     const auto& quota = payer.quota();
     const KeyUse use = given.state.use(payer.id);
     const std::int64_t window =
-        quota ? window_of_check(*quota, use, check.time, calendar_of(given, *quota))
+        quota ? window_of_check(*quota, use, check.time, calendar_of(given, payer, *quota))
               : use.quota_window;
-    UseRow row = counted_refund_row(given, payer, window == use.quota_window ? units : 0);
+    const std::uint64_t counted =
+        units - resting_part(given, payer, payer, units, check.time).units;
+    UseRow row = counted_refund_row(given, payer, window == use.quota_window ? counted : 0);
     // Otherwise the check would take its units from the quota after they were given back. A quota
     // that was set after the check counts it only if it is a customer's.
-    if (!check.is_recorded && window >= use.quota_window && row.refunded < units &&
+    if (!check.is_recorded && window >= use.quota_window && row.refunded < counted &&
         (was_customer_at(payer, check.time) ||
          given.state.history().quota_at(payer.id, check.time)))
         return Rejection{Refusal::check_not_recorded};
@@ -139,21 +259,19 @@ Result<UseRow> taken_back_row(const Circumstances& given, const KeyState& payer,
     return row;
 }
 
-// The refund goes to whoever paid for the check, even if the key has moved since.
 Result<Decision> take_check_back(const Circumstances& given, const KeyState& key,
                                  std::uint64_t units, const ShownCheck& check) {
-    if (recorded_part(given, key, key, units) < units)
+    const Timestamp used_at = time_of_units(given, key, units, check.time);
+    if (used_at == Timestamp{} && recorded_part(given, key, key, units) < units)
         return Rejection{Refusal::check_not_recorded};
     std::vector<UseRow> rows;
     rows.push_back(TRY(taken_back_row(given, key, units, check)));
-    const bool may_have_moved =
-        key.seq != key.created_seq && key.seq > given.state.history().seq_at(check.time);
-    const std::optional<KeyId> payer = may_have_moved
-                                           ? given.state.history().account_at(key.id, check.time)
-                                           : key.settings.account;
-    const KeyState* account = payer ? given.state.key(*payer) : nullptr;
+    const KeyState* account = account_of_check(given, key, check.time);
     if (account && (account->is_customer() || account->quota()))
         rows.push_back(TRY(taken_back_row(given, *account, units, check)));
+    for (UseRow& row : rows) row.used_at = used_at;
+    if (states_split(given, account))
+        return refund_customers_check(given, key, *account, rows.front(), check.time);
     if (account && account->is_customer()) {
         // A refund to the customer itself may have covered the same units. It can't have covered a
         // check from before the owner became a customer, which is only on the opening bill.
@@ -167,9 +285,7 @@ Result<Decision> take_check_back(const Circumstances& given, const KeyState& key
     return billed(given, std::move(rows));
 }
 
-}  // namespace
-
-Result<Decision> decision_on(const Circumstances& given, const RefundKey& command) {
+Result<Decision> refund_of_key(const Circumstances& given, const RefundKey& command) {
     const KeyState* key = TRY(key_to_bill(given, command.key));
     // An admin key could lift its own quota.
     if (key->workspace == system_slug) return Rejection{Refusal::workspace_reserved};
@@ -182,7 +298,9 @@ Result<Decision> decision_on(const Circumstances& given, const RefundKey& comman
     const bool account_pays = account && account->quota();
     const KeyState& payer = has_customer || (account_pays && !key->quota()) ? *account : *key;
 
-    std::uint64_t units = recorded_part(given, *key, payer, command.cost);
+    const std::uint64_t cost = terms_of(given.state, *key).cost_of(command.cost);
+    if (states_split(given, &payer)) return refund_customer(given, *key, payer, cost);
+    std::uint64_t units = recorded_part(given, *key, payer, cost);
     if (key->is_customer())
         return refund_decision(given, *key, {customers_refund_row(given, *key, *key, units)});
     // A refund to the customer itself may have covered the same units.
@@ -200,26 +318,75 @@ Result<Decision> decision_on(const Circumstances& given, const RefundKey& comman
     return decision;
 }
 
-Result<Decision> refund_check(const Circumstances& given, std::span<const UseRow> charged) {
-    TRY(require_format(given, refunds_format));
+// Nearly always the payer hasn't changed since the check, and no history is read.
+RestingDebt resting_part(const Circumstances& given, const UseRow& charged) {
+    const KeyState& payer = *given.state.key(charged.key);
+    if (payer.seq <= charged.prev_seq) return {};
+    return resting_part(given, payer, payer, charged.cost, charged.first);
+}
+
+Result<Decision> refund_of_check(const Circumstances& given, std::span<const UseRow> charged) {
     std::vector<UseRow> rows;
     for (const UseRow& row : charged) {
         const KeyState* payer = TRY(key_to_bill(given, row.key));
+        if (row.billed && row.billed->has_split) {
+            Settlement settlement(given, *payer);
+            settlement.find(row);
+            UseRow own = settlement.refund(row.cost, row.billed->environment);
+            if (own.refunded == 0) return Decision{};
+            return settled_refund(given, *payer, settlement, std::move(rows), std::move(own));
+        }
         const auto& quota = payer->quota();
-        const bool is_counted = !quota || window_number(*quota, row.last, row.window) ==
-                                              given.state.use(row.key).quota_window;
-        UseRow& refund =
-            rows.emplace_back(counted_refund_row(given, *payer, is_counted ? row.cost : 0));
-        if (!is_counted && given.state.formats().agreed >= unrestored_refunds_format)
+        const std::int64_t window = given.state.use(row.key).quota_window;
+        const bool is_counted = !quota || window_number(*quota, row.last, row.window) == window;
+        const std::uint64_t counted = is_counted ? row.cost - resting_part(given, row).units : 0;
+        UseRow& refund = rows.emplace_back(counted_refund_row(given, *payer, counted));
+        if (counted < row.cost && given.state.formats().agreed >= unrestored_refunds_format)
             extend_refund(refund, row.cost);
         // An application may have refunded the units already.
         if (refund.refunded == 0) return Decision{};
+        if (given.state.formats().agreed >= split_format) refund.used_at = row.first;
         if (!row.billed) continue;
         BilledUse& bill = refund.billed.emplace(BilledUse{row.billed->environment});
         const bool is_late = row.first < billing_period_start(given, *payer);
         (is_late ? bill.refunded_late : bill.refunded) = refund.refunded;
     }
-    return rows.empty() ? Decision{} : billed(given, std::move(rows));
+    if (rows.empty()) return Decision{};
+    // An adoption may have put the check on an opening bill since.
+    const KeyState& key = *given.state.key(rows.front().key);
+    if (!rows.back().billed && states_split(given, account_of(given.state, key))) {
+        const Timestamp time = charged.front().first;
+        if (const KeyState* adopter = account_of_check(given, key, time);
+            states_split(given, adopter))
+            return refund_customers_check(given, key, *adopter, rows.front(), time);
+    }
+    return billed(given, std::move(rows));
+}
+
+}  // namespace
+
+Result<Decision> decision_on(const Circumstances& given, const RefundKey& command) {
+    Decision decision = TRY(refund_of_key(given, command));
+    const KeyState& key = *given.state.key(command.key);
+    const std::uint64_t units = std::get<KeysUsed>(decision.events.front().body).rows[0].refunded;
+    const auto check = command.receipt ? std::optional(command.receipt->time) : std::nullopt;
+    const KeyState* account =
+        check ? account_of_check(given, key, *check) : account_of(given.state, key);
+    for (const KeyState* payer : {&key, account}) {
+        if (!payer) continue;
+        const RestingDebt part = resting_part(given, key, *payer, units, check);
+        lessen_resting_debt(given, payer->id, part, decision.events);
+    }
+    return decision;
+}
+
+Result<Decision> refund_check(const Circumstances& given, std::span<const UseRow> charged) {
+    TRY(require_format(given, refunds_format));
+    Decision decision = TRY(refund_of_check(given, charged));
+    if (decision.events.empty()) return decision;
+    for (const UseRow& row : charged)
+        lessen_resting_debt(given, row.key, resting_part(given, row), decision.events);
+    return decision;
 }
 
 }}  // namespace keyledger::ledger

@@ -3,7 +3,6 @@
 #include "ledger/decide/flush_charges.hpp"
 #include "ledger/policy/billing.hpp"
 #include "ledger/policy/spending.hpp"
-#include "ledger/rules/account_standing.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -58,6 +57,7 @@ struct AskedKey {
     const KeyState& key;
     const Secret& secret;
     const WorkspaceDocument& workspace;
+    KeyTerms terms;
 };
 
 std::optional<AskedKey> find_asked(const Circumstances& given, const UseKey& command) {
@@ -65,12 +65,8 @@ std::optional<AskedKey> find_asked(const Circumstances& given, const UseKey& com
     if (!key) return {};
     const WorkspaceState* workspace = given.state.workspace(key->workspace);
     assert(workspace);
-    return AskedKey{*key, *find_secret(*key, command.digest), workspace->document};
-}
-
-const KeyState* account_with_quota(const Circumstances& given, const KeyState& key) {
-    const KeyState* account = account_of(given.state, key);
-    return account && account->quota() ? account : nullptr;
+    return AskedKey{*key, *find_secret(*key, command.digest), workspace->document,
+                    KeyTerms(*key, workspace->document, account_of(given.state, *key))};
 }
 
 // Without regard to limits; with what is left of its quota.
@@ -85,11 +81,11 @@ UseVerdict judged(const Circumstances& given, const UseKey& command, const Asked
     if (command.workspace) question.workspace = *command.workspace;
     if (command.environment) question.environment = *command.environment;
     if (command.resource) question.resource = {command.resource->kind, command.resource->id};
-    const auto& [key, secret, workspace] = asked;
+    const auto& [key, secret, workspace, terms] = asked;
     UseVerdict verdict;
     verdict.key = key.id;
     verdict.secret_version = secret.version;
-    const auto standing = AccountStanding::of(account_of(given.state, key));
+    const AccountStanding standing = terms.standing();
     if (standing.outcome(given.now) == Outcome::valid) {
         verdict.outcome = judge(key, secret, workspace, question, given.now);
     } else {
@@ -97,17 +93,17 @@ UseVerdict judged(const Circumstances& given, const UseKey& command, const Asked
         standing.impose_on(denied);
         verdict.outcome = judge(denied, secret, workspace, question, given.now);
     }
-    if (const auto& quota = key.quota())
-        verdict.quota_remaining = quota_remaining(*quota, given.state.use(key.id), given.now);
-    if (const KeyState* account = account_with_quota(given, key)) {
+    if (terms.quota)
+        verdict.quota_remaining = quota_remaining(*terms.quota, given.state.use(key.id), given.now);
+    if (terms.account_quota) {
         verdict.account_remaining =
-            quota_remaining(*account->quota(), given.state.use(account->id), given.now);
+            quota_remaining(*terms.account_quota, given.state.use(terms.account->id), given.now);
     }
     return verdict;
 }
 
 UseRow row_of(const Circumstances& given, const UseKey& command, const AskedKey& asked) {
-    UseRow row = spending_row(given, asked.key, command.cost);
+    UseRow row = spending_row(given, asked.key, asked.terms.cost_of(command.cost));
     row.secret_version = asked.secret.version;
     row.scope = joined(command.scopes);
     if (command.resource) row.resource = command.resource->kind + '/' + command.resource->id;
@@ -139,20 +135,20 @@ Result<Decision> decision_on(const Circumstances& given, const UseKey& command) 
     decision.use = judged(given, command, *asked);
     if (decision.use.outcome != Outcome::valid) return decision;
     const KeyState& key = asked->key;
+    const KeyTerms& terms = asked->terms;
     UseVerdict& verdict = decision.use;
-    verdict.exceeded = command.is_further ? admit_further_check(given, key, command.cost)
-                                          : admit_check(given, key, asked->workspace, command.cost);
+    verdict.exceeded = command.is_further ? admit_further_check(given, terms, command.cost)
+                                          : admit_check(given, terms, command.cost);
     if (verdict.exceeded != Limit::none) {
         const bool is_rate =
             verdict.exceeded == Limit::rate || verdict.exceeded == Limit::account_rate;
         verdict.outcome = is_rate ? Outcome::rate_limited : Outcome::quota_exceeded;
         return decision;
     }
-    const KeyState* account = account_with_quota(given, key);
     KeysUsed used;
     used.rows.push_back(row_of(given, command, *asked));
-    if (key.quota()) verdict.quota_remaining -= static_cast<std::int64_t>(command.cost);
-    if (account) verdict.account_remaining -= static_cast<std::int64_t>(command.cost);
+    if (terms.quota) verdict.quota_remaining -= static_cast<std::int64_t>(command.cost);
+    if (terms.account_quota) verdict.account_remaining -= static_cast<std::int64_t>(command.cost);
     add_account_part(given, key, used.rows);
     decision.events.push_back(on_uses_stream(std::move(used)));
     return decision;
@@ -161,7 +157,7 @@ Result<Decision> decision_on(const Circumstances& given, const UseKey& command) 
 Result<Decision> decision_on(const Circumstances& given, const ChargeKey& command) {
     const KeyState* key = TRY(key_to_bill(given, command.key));
     TRY(require_format(given, limits_format));
-    std::vector rows{spending_row(given, *key, command.cost)};
+    std::vector rows{spending_row(given, *key, terms_of(given.state, *key).cost_of(command.cost))};
     add_account_part(given, *key, rows);
     return billed(given, std::move(rows));
 }

@@ -12,7 +12,7 @@ std::size_t stored_bytes(const UseRow& row);
 // What a SharedCheck adds to its event.
 inline constexpr std::size_t shared_check_bytes = 96;
 // One overdrawn, billed or derived row can widen every row of its event by this much.
-inline constexpr std::size_t row_widening_bytes = 72;
+inline constexpr std::size_t row_widening_bytes = 104;
 
 Result<Decision> decision_on(const Circumstances& given, const UseKey& command);
 // What a use comes to that was paid for already, and is asked again: the key is judged as it is

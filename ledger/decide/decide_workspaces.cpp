@@ -29,6 +29,8 @@ std::size_t stored_bytes(const WorkspaceDocument& document) {
                         stored_bytes(document.name) + stored_bytes(document.prefix);
     for (const Environment& environment : document.environments)
         bytes += stored_bytes(environment.name) + stored_bytes(environment.tag) + rate_limit;
+    // The items of a list all have the same size.
+    if (has_free_environment(document)) bytes += document.environments.size() * word_bytes;
     for (const ScopeEntry& scope : document.scopes) bytes += stored_bytes(scope);
     for (const ResourceScopes& limit : document.resource_scopes) {
         bytes += 4 * word_bytes + stored_bytes(limit.kind);
@@ -81,6 +83,8 @@ Draft on_ledger(const WorkspaceDocument& document, EventBody body) {
 // What older programs can't read.
 Result<void> require_readable(const Circumstances& given, const auto& fact,
                               const WorkspaceDocument& document) {
+    if (has_free_environment(document))
+        return require_format(given, format_of(fact), "/environments");
     if (!document.token_from.empty()) return require_format(given, format_of(fact), "/tokenFrom");
     if (!document.resource_scopes.empty())
         return require_format(given, format_of(fact), "/resourceScopes");

@@ -1,6 +1,8 @@
 #include "ledger/decide/flush_charges.hpp"
 
 #include "ledger/decide/decide_uses.hpp"
+#include "ledger/policy/billing.hpp"
+#include "ledger/policy/customer_calendar.hpp"
 #include "ledger/policy/spending.hpp"
 
 #include <algorithm>
@@ -91,7 +93,7 @@ private:
         using std::chrono::floor;
         using std::chrono::minutes;
         if (into.key != row.key || into.count != 0 || into.window != row.window ||
-            into.charged != row.charged ||
+            into.charged != row.charged || into.used_at != row.used_at ||
             (row.billed && into.billed->environment != row.billed->environment) ||
             floor<minutes>(into.last) != floor<minutes>(row.last) ||
             into.cost + row.cost > quota_limit_max)
@@ -100,9 +102,12 @@ private:
         into.cost += row.cost;
         into.beyond_limit += row.beyond_limit;
         into.excess += row.excess;
+        into.credits_spent += row.credits_spent;
         if (row.billed) {
             into.billed->checks += row.billed->checks;
             into.billed->units += row.billed->units;
+            into.billed->from_credits += row.billed->from_credits;
+            into.billed->overage += row.billed->overage;
         }
         return true;
     }
@@ -136,10 +141,16 @@ public:
         std::vector<UseRow>& last = drafted_rows(events.back());
         last.reserve(last.size() + accounts_beside_keys_max);
         const bool has_customers = given_.state.has_customers();
+        const Timestamp removed_before =
+            given_.state.formats().agreed >= split_format
+                ? given_.state.retention().removal(Details::uses).before
+                : Timestamp::min();
         std::vector<Bill> of_keys;
         for (Draft& event : events) {
             for (UseRow& row : drafted_rows(event)) {
                 if (!row.overdrawn && !(has_customers && row.is_valid_check())) continue;
+                // No summary states a removed day again, so today's bucket keeps the units.
+                if (row.last < removed_before && row.cost > 0) row.used_at = given_.now;
                 of_keys.push_back({row.key, row.first, &row});
                 oldest_ = std::min(oldest_, row.first);
             }
@@ -188,7 +199,7 @@ private:
         if (const auto& quota = key.quota()) {
             KeyUse use = given_.state.use(key.id);
             for (const Bill& bill : bills)
-                if (bill.checks->overdrawn) take(*quota, use, *bill.checks);
+                if (bill.checks->overdrawn) take(key, *quota, use, *bill.checks);
         }
         const bool may_have_moved = key.seq != key.created_seq && is_after_a_check(key.seq);
         for (const Bill& bill : bills) {
@@ -224,14 +235,23 @@ private:
             row.cost = checks.cost;
             row.first = checks.first;
             row.last = checks.last;
+            row.used_at = checks.used_at;
             row.overdrawn = true;
+            const std::int64_t credits = use.credits;
             if (quota && account.is_customer() && row.cost > 0 && is_after_a_check(account.seq))
-                take_after_change(*quota, checks.overdrawn, use, row);
+                take_after_change(account, *quota, checks.overdrawn, use, row);
             else if (takes_units)
-                take(*quota, use, row);
+                take(account, *quota, use, row);
             if (account.is_customer())
                 row.billed = {
                     .environment = *bill.environment, .checks = checks.count, .units = checks.cost};
+            if (row.billed && given_.state.formats().agreed >= split_format) {
+                state_split(*row.billed, row.beyond_limit, credits);
+                if (checks.is_of_removed_day()) {
+                    row.used_at = row.first;
+                    row.last = given_.now;
+                }
+            }
             // A unit that exceeds both quotas counts once.
             checks.excess = std::max(checks.excess, row.excess);
             rows.add(std::move(row), may_merge);
@@ -240,20 +260,38 @@ private:
 
     // Checks from before a change of plan count in the new quota, even if the old plan had none.
     // But what the old limit covered is no excess, and takes no credits.
-    void take_after_change(QuotaLimit quota, bool is_overdrawn, KeyUse& use, UseRow& row) {
+    void take_after_change(const KeyState& payer, QuotaLimit quota, bool is_overdrawn, KeyUse& use,
+                           UseRow& row) {
         const std::optional<QuotaLimit> then = given_.state.history().quota_at(row.key, row.first);
         if (then && !is_overdrawn) return;  // a lease has paid
         const bool has_ended = then && has_same_windows(*then, quota) && quota.is_calendar() &&
                                ends_.after(quota, row.first) <= given_.now;
         const std::uint64_t limit = then ? then->limit : quota_limit_max;
         quota.limit = has_ended ? limit : std::max(limit, quota.limit);
-        take(quota, use, row);
+        take(payer, quota, use, row);
     }
 
-    void take(const QuotaLimit& quota, KeyUse& use, UseRow& row) {
+    // An account's row that seems to be of an earlier window may be of one that has joined the
+    // next.
+    void follow_joined_window(const QuotaLimit& quota, const KeyUse& use, UseRow& row) {
+        if (row.window >= use.quota_window || row.count > 0 || quota.unit < CalendarUnit::week ||
+            given_.state.formats().agreed < split_format)
+            return;
+        const KeyState& payer = *given_.state.key(row.key);
+        // Only a join opens a window early, so a flush in those hours needn't read any history.
+        const bool is_joined = payer.is_customer() &&
+                               !is_window_over(quota, row.window, given_.now) &&
+                               !is_after_a_check(payer.seq);
+        row.window =
+            is_joined ? use.quota_window
+                      : window_of_check(quota, use, row.first, calendar_of(given_, payer, quota));
+    }
+
+    void take(const KeyState& payer, const QuotaLimit& quota, KeyUse& use, UseRow& row) {
         row.charged = true;
         row.window = window_of_check(quota, use, row.first,
                                      [&](Timestamp time) { return ends_.after(quota, time); });
+        follow_joined_window(quota, use, row);
         const auto [remaining, credits] = balance_in_window(quota, use, row.window);
         const auto beyond = [&](std::int64_t units) {
             const auto covered = static_cast<std::uint64_t>(std::max<std::int64_t>(units, 0));
@@ -262,6 +300,7 @@ private:
         row.beyond_limit = beyond(remaining - credits);
         row.excess = beyond(remaining);
         take_overdrawn_units(use, row.window, row.cost, row.beyond_limit);
+        if (credits > 0) state_spent_credits(given_, payer, credits, use.credits, row);
     }
 
     const Circumstances& given_;

@@ -43,14 +43,11 @@ std::uint64_t units_of_replaced_keys(const Circumstances& given, std::span<const
     const Timestamp start = quota_window_start(quota, given.now, calendar_of(given, quota));
     std::uint64_t units = 0;
     for (const KeyState& key : owned) {
-        if (units == quota.limit) break;
         if (!is_same_allowance(key.quota(), quota) || given.state.use(key.id).last_used_at < start)
             continue;
-        UnitsQuestion question{.key = key.id, .enough = quota.limit - units};
-        question.since = start;
-        units += given.state.history().unrefunded_units(question);
+        units += given.state.history().units({.key = key.id, .since = start}).units;
     }
-    return units;
+    return std::min(units, quota.limit);
 }
 
 }  // namespace

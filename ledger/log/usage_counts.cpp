@@ -1,20 +1,24 @@
 #include "ledger/log/usage_counts.hpp"
 
+#include "ledger/base/byte_reader.hpp"
 #include "ledger/base/bytes.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <limits>
+#include <tuple>
 
 namespace keyledger { inline namespace ledger {
 
 // A value is the cost, u64be, then for each outcome that was counted its number and its count,
-// u64be, in ascending order. Excess and refunded units follow like outcomes.
+// u64be, in ascending order. Excess and refunded units follow like outcomes. Since format 6, the
+// tag 253 may follow, and then the members of each PaidUnits as in byte_reader.hpp.
 
 namespace {
 
 constexpr std::size_t cost_bytes = 8;
 constexpr std::size_t outcome_bytes = 1 + 8;
-constexpr std::uint8_t excess_tag = 254, refunded_tag = 255;
+constexpr std::uint8_t paid_tag = 253, excess_tag = 254, refunded_tag = 255;
 constexpr std::size_t key_bytes = 16 + 1 + 8;
 
 std::optional<BucketWidth> parse_width(char letter) {
@@ -24,13 +28,44 @@ std::optional<BucketWidth> parse_width(char letter) {
     return std::nullopt;
 }
 
+void append_paid_units(std::string& out, const PaidUnits& line) {
+    append_varint(out, line.environment.size());
+    out += line.environment;
+    for (const std::int64_t number :
+         {line.used_at.time_since_epoch().count(), std::int64_t{line.is_opening ? 1 : 0},
+          line.from_plan, line.from_credits, line.overage})
+        append_varint(out, zigzag(static_cast<std::uint64_t>(number)));
+}
+
+bool read_paid_units(ByteReader reader, UsageCounts& counts) {
+    do {
+        counts.add_paid({std::string(reader.text()), reader.time(), reader.signed_number() != 0,
+                         reader.signed_number(), reader.signed_number(), reader.signed_number()});
+    } while (!reader.at_end());
+    return reader.is_complete();
+}
+
 }  // namespace
 
-void UsageCounts::add(const UsageCounts& other) {
-    for (std::size_t i = 0; i < by_outcome.size(); ++i) by_outcome[i] += other.by_outcome[i];
-    cost += other.cost;
-    refunded += other.refunded;
-    excess += other.excess;
+void UsageCounts::add(const UsageCounts& other, int sign) {
+    const auto times = static_cast<std::uint64_t>(sign);
+    for (std::size_t i = 0; i < by_outcome.size(); ++i)
+        by_outcome[i] += times * other.by_outcome[i];
+    cost += times * other.cost;
+    refunded += times * other.refunded;
+    excess += times * other.excess;
+    for (const PaidUnits& line : other.paid) add_paid(line, sign);
+}
+
+void UsageCounts::add_paid(const PaidUnits& more, int sign) {
+    const auto name = [](const PaidUnits& one) {
+        return std::tie(one.used_at, one.environment, one.is_opening);
+    };
+    auto line = std::ranges::lower_bound(paid, name(more), {}, name);
+    if (line == paid.end() || name(*line) != name(more))
+        line = paid.insert(line, PaidUnits{more.environment, more.used_at, more.is_opening});
+    line->add(more, sign);
+    if (line->from_plan == 0 && line->from_credits == 0 && line->overage == 0) paid.erase(line);
 }
 
 std::string encode(const UsageCounts& counts) {
@@ -50,20 +85,26 @@ void append_encoded(std::string& out, const UsageCounts& counts) {
         out.push_back(static_cast<char>(excess_tag));
         append_u64(out, counts.excess);
     }
-    if (counts.refunded == 0) return;
-    out.push_back(static_cast<char>(refunded_tag));
-    append_u64(out, counts.refunded);
+    if (counts.refunded > 0) {
+        out.push_back(static_cast<char>(refunded_tag));
+        append_u64(out, counts.refunded);
+    }
+    if (!counts.paid.empty()) out.push_back(static_cast<char>(paid_tag));
+    for (const PaidUnits& line : counts.paid) append_paid_units(out, line);
 }
 
 std::optional<UsageCounts> decode_usage_counts(std::string_view value) {
-    if (value.size() < cost_bytes || (value.size() - cost_bytes) % outcome_bytes != 0)
-        return std::nullopt;
+    if (value.size() < cost_bytes) return std::nullopt;
     UsageCounts counts;
     counts.cost = load_u64(value);
     int last = -1;
     for (value.remove_prefix(cost_bytes); !value.empty(); value.remove_prefix(outcome_bytes)) {
         const std::size_t outcome = static_cast<std::uint8_t>(value.front());
-        if (static_cast<int>(outcome) <= last) return std::nullopt;
+        if (outcome == paid_tag) {
+            if (read_paid_units(ByteReader(value.substr(1)), counts)) break;
+            return std::nullopt;
+        }
+        if (value.size() < outcome_bytes || static_cast<int>(outcome) <= last) return std::nullopt;
         last = static_cast<int>(outcome);
         if (outcome == excess_tag) counts.excess = load_u64(value.substr(1));
         if (outcome == refunded_tag) counts.refunded = load_u64(value.substr(1));

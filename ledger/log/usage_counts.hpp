@@ -4,12 +4,14 @@
 #include "ledger/base/time.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/outcome.hpp"
+#include "ledger/values/paid_units.hpp"
 
 #include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace keyledger { inline namespace ledger {
 
@@ -18,8 +20,10 @@ struct UsageCounts {
     std::uint64_t cost = 0;
     std::uint64_t refunded = 0;  // not taken off `cost`
     std::uint64_t excess = 0;    // the part of `cost` that an overdraft allowed beyond a quota
+    std::vector<PaidUnits> paid{};  // of a customer's rows with a split; sorted, and none is empty
 
-    void add(const UsageCounts& other);
+    void add(const UsageCounts& other, int sign = 1);
+    void add_paid(const PaidUnits& more, int sign = 1);
     friend bool operator==(const UsageCounts&, const UsageCounts&) = default;
 };
 

@@ -7,6 +7,7 @@
 #include "ledger/policy/spending.hpp"
 #include "ledger/policy/terms.hpp"
 #include "ledger/rules/evolve.hpp"
+#include "ledger/rules/key_terms.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -63,7 +64,8 @@ public:
             // Somebody who signs up isn't billed for earlier, free use.
             if (held_.account || is_from_keys_ ||
                 std::holds_alternative<AdoptCustomers>(given_.submission.command))
-                opening_bill(given_, customer_, held_.keys, decision_.events);
+                opening_bill(given_, customer_, with_spent_credits(use), held_.keys,
+                             decision_.events);
         }
         const auto& quota = customer_.quota();
         return AdoptionResult{
@@ -168,7 +170,7 @@ private:
         if (!own.quota) own.billing_anchor.clear();
         resolve_plan(bare, workspace_.plans);
         // The rate limit of its environment must not take the place of a higher one.
-        const RateLimit* rest = effective_rate_limit(bare, workspace_.document, &customer_);
+        const RateLimit* rest = KeyTerms(bare, workspace_.document, &customer_).rate;
         if (rest && key.rate_limit() && !customer_.plan.key_rate_limit &&
             !is_within(key.rate_limit(), std::optional(*rest)))
             own.rate_limit =
@@ -273,6 +275,18 @@ private:
                                     .stream = {.kind = StreamKind::uses, .key = {}},
                                     .body = KeysUsed{.flush = {}, .rows = {std::move(row)}},
                                     .request_prefix = carried_request_prefix});
+    }
+
+    // What the keys' credits have paid must not be billed again.
+    KeyUse with_spent_credits(KeyUse use) const {
+        const auto& quota = customer_.quota();
+        if (!quota || is_window_over(*quota, use.quota_window, given_.now)) reset_quota(use);
+        for (const KeyState* key : donors_) {
+            const KeyUse own = given_.state.use(key->id);
+            if (!is_window_over(*key->quota(), own.quota_window, given_.now))
+                use.beyond_limit += credits_spent_of(own);
+        }
+        return use;
     }
 
     void write_moves(std::span<Move> moves) {

@@ -1,8 +1,10 @@
 #include "ledger/policy/billing.hpp"
 
+#include "ledger/policy/customer_calendar.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/rules/billing_period.hpp"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -10,14 +12,11 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-// The next row in the account's chain, after the events that are drafted.
+// The total and the newest event in the account's chain, after the events that are drafted.
 UseRow row_after_drafts(const Circumstances& given, const KeyId& account,
                         std::span<const Draft> events) {
     const KeyUse use = given.state.key(account) ? given.state.use(account) : KeyUse{};
     UseRow row;
-    row.key = account;
-    row.secret_version = 1;
-    row.first = row.last = given.now;
     row.total = use.total;
     row.prev_seq = use.last_seq;
     for (std::size_t i = 0; i < events.size(); ++i) {
@@ -33,53 +32,101 @@ UseRow row_after_drafts(const Circumstances& given, const KeyId& account,
     return row;
 }
 
+void bill_customer(const Circumstances& given, const KeyState& customer, BilledUse& bill) {
+    if (given.state.formats().agreed < split_format) return;
+    const auto& quota = customer.quota();
+    if (!quota) return state_split(bill, 0, 0);
+    const auto [remaining, credits] =
+        quota_balance(*quota, given.state.use(customer.id), given.now);
+    state_split(bill, less_or_zero(bill.units, static_cast<std::uint64_t>(remaining - credits)),
+                credits);
+}
+
 }  // namespace
+
+void state_split(BilledUse& bill, std::uint64_t beyond_limit, std::int64_t credits) {
+    const auto beyond = static_cast<std::int64_t>(beyond_limit);
+    bill.has_split = true;
+    bill.from_credits = std::clamp<std::int64_t>(credits, 0, beyond);
+    bill.overage = beyond - bill.from_credits;
+}
+
+void append_bills(const Circumstances& given, const KeyId& payer, std::vector<UseRow> rows,
+                  std::vector<Draft>& events) {
+    constexpr std::size_t bills_of_event_max = 100;
+    const KeyState* key = given.state.key(payer);
+    UseRow chain;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        if (i % bills_of_event_max == 0) {
+            chain = row_after_drafts(given, payer, events);
+            events.push_back(
+                {std::string(system_slug), {.kind = StreamKind::uses, .key = {}}, KeysUsed{}});
+        }
+        UseRow& row = std::get<KeysUsed>(events.back().body).rows.emplace_back(std::move(rows[i]));
+        row.key = payer;
+        row.secret_version = key ? key->secrets.back().version : 1;
+        row.first = row.last = given.now;
+        row.total = ++chain.total;
+        row.prev_seq = chain.prev_seq;
+    }
+}
 
 void add_account_part(const Circumstances& given, const KeyState& key, std::vector<UseRow>& rows) {
     const std::uint64_t checks = rows.front().count, cost = rows.front().cost;
-    if (key.is_customer()) rows.front().billed = {.units = cost};
+    if (key.is_customer())
+        bill_customer(given, key, rows.front().billed.emplace(BilledUse{.units = cost}));
     const KeyState* account = account_of(given.state, key);
     if (!account) return;
     const bool is_free_check = checks > 0 && cost == 0;
     if (!account->is_customer() && (!account->quota() || is_free_check)) return;
     rows.push_back(spending_row(given, *account, cost));
-    if (account->is_customer())
-        rows.back().billed = {.environment = key.environment, .checks = checks, .units = cost};
+    if (!account->is_customer()) return;
+    rows.back().billed = {.environment = key.environment, .checks = checks, .units = cost};
+    bill_customer(given, *account, *rows.back().billed);
+}
+
+Timestamp window_start(const Circumstances& given, const KeyState& payer, const QuotaLimit& quota,
+                       Timestamp time) {
+    return quota_window_start(quota, time, calendar_of(given, payer, quota));
 }
 
 Timestamp billing_period_start(const Circumstances& given, const KeyState& customer) {
-    const QuotaLimit calendar = billing_calendar(customer);
-    return quota_window_start(calendar, given.now, calendar_of(given, calendar));
+    return window_start(given, customer, billing_calendar(customer), given.now);
 }
 
-void opening_bill(const Circumstances& given, const KeyState& customer,
+void opening_bill(const Circumstances& given, const KeyState& customer, const KeyUse& use,
                   std::span<const KeyState> keys, std::vector<Draft>& events) {
-    UnitsQuestion question{.key = customer.id,
-                           .since = billing_period_start(given, customer),
-                           .enough = quota_limit_max};
+    const QuotaLimit calendar = billing_calendar(customer);
+    UnitsQuestion question{
+        .key = customer.id,
+        .since = quota_window_start(calendar, given.now, calendar_of(given, calendar))};
     std::map<std::string, BilledUse> by_environment;
-    by_environment[""].units = given.state.history().unrefunded_units(question);
+    if (given.state.key(customer.id))
+        by_environment[""].units = given.state.history().units(question).units;
     for (const KeyState& key : keys) {
         if (!key.has_token() || given.state.use(key.id).total == 0) continue;
         question.key = key.id;
         question.with_owner = true;
-        BilledUse& use = by_environment[key.environment];
-        use.checks += given.state.history().allowed_checks(question);
-        use.units += given.state.history().unrefunded_units(question);
+        const UnitsAnswer used = given.state.history().units(question);
+        by_environment[key.environment].checks += used.checks;
+        by_environment[key.environment].units += used.units;
     }
-    KeysUsed used;
-    UseRow row = row_after_drafts(given, customer.id, events);
-    for (auto& [environment, use] : by_environment) {
-        if (use.checks == 0 && use.units == 0) continue;
-        use.environment = environment;
-        row.billed = use;
-        row.total += 1;
-        used.rows.push_back(row);
+    const auto& quota = customer.quota();
+    const std::uint64_t room = quota ? less_or_zero(quota->limit, use.quota_spent) : 0;
+    std::uint64_t overage = less_or_zero(debt_of(use), room), credits = credits_spent_of(use);
+    std::vector<UseRow> rows;
+    for (auto& [environment, bill] : by_environment) {
+        if (bill.checks == 0 && bill.units == 0) continue;
+        bill.environment = environment;
+        const std::uint64_t owed = std::min(overage, bill.units),
+                            prepaid = std::min(credits, bill.units - owed);
+        overage -= owed;
+        credits -= prepaid;
+        if (given.state.formats().agreed >= split_format)
+            state_split(bill, owed + prepaid, static_cast<std::int64_t>(prepaid));
+        rows.emplace_back().billed = bill;
     }
-    if (used.rows.empty()) return;
-    events.push_back({.workspace = std::string(system_slug),
-                      .stream = {.kind = StreamKind::uses, .key = {}},
-                      .body = std::move(used)});
+    append_bills(given, customer.id, std::move(rows), events);
 }
 
 }}  // namespace keyledger::ledger

@@ -17,13 +17,26 @@ inline constexpr std::string_view carried_request_prefix = "carried:";
 // and bills the customer.
 void add_account_part(const Circumstances& given, const KeyState& key, std::vector<UseRow>& rows);
 
+// States how the bill's units are paid, of which `beyond_limit` don't fit into the limit.
+void state_split(BilledUse& bill, std::uint64_t beyond_limit, std::int64_t credits);
+
+// Appends rows that only change the customer's statement. They have `billed`, and it completes
+// them. `events` are all of the decision so far.
+void append_bills(const Circumstances& given, const KeyId& payer, std::vector<UseRow> rows,
+                  std::vector<Draft>& events);
+
+// When the payer's window that contains `time` began.
+Timestamp window_start(const Circumstances& given, const KeyState& payer, const QuotaLimit& quota,
+                       Timestamp time);
+
 // When the billing period that is under way began, by the customer's present calendar.
 Timestamp billing_period_start(const Circumstances& given, const KeyState& customer);
 
 // Appends an event that bills a new customer for what they have used so far in this period, and
 // takes nothing from their quota. `customer` is as `events` leave it, with its plan resolved, and
 // `keys`, revoked ones too, are as they were before. `events` are all of the decision so far.
-void opening_bill(const Circumstances& given, const KeyState& customer,
+// The debt and the spent credits of `use` decide the split.
+void opening_bill(const Circumstances& given, const KeyState& customer, const KeyUse& use,
                   std::span<const KeyState> keys, std::vector<Draft>& events);
 
 }}  // namespace keyledger::ledger

@@ -1,9 +1,10 @@
 #pragma once
-// What a decision may ask about the past. Each of these questions can read the disk on the ledger's
-// thread, while every other command waits.
+// What a decision may ask about the past. All questions but `units` can read the disk on the
+// ledger's thread, while every other command waits, so they read no usage.
 
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/quota.hpp"
+#include "ledger/rules/units.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -24,18 +25,16 @@ public:
     virtual std::optional<KeyId> account_at(const KeyId& id, Timestamp time) const = 0;
     // Likewise its quota, without regard to changes of its plan's terms.
     virtual std::optional<QuotaLimit> quota_at(const KeyId& id, Timestamp time) const = 0;
+    // See projections/history/running_period.hpp.
+    virtual std::optional<Timestamp> joined_start(const KeyId& id, Timestamp boundary) const = 0;
     // The events of the key's stream, oldest first; nothing if one is unreadable.
     virtual std::optional<std::vector<Event>> life_cycle(const KeyId& id) const = 0;
     // Whether the run has returned a lease of the key after that seq.
     virtual bool has_returned(const KeyId& id, const LeaseTag& run, std::uint64_t after) const = 0;
     virtual BookMarks book_marks() const = 0;
-    // See projections/history/unrefunded_units.hpp.
-    virtual std::uint64_t unrefunded_units(const UnitsQuestion& question) const = 0;
-    virtual std::uint64_t allowed_checks(const UnitsQuestion& question) const = 0;
-    virtual UnitsSince units_since(const KeyState& key, Timestamp since) const = 0;
-    // See projections/history/former_quota.hpp.
-    virtual std::optional<Timestamp> former_quota(const KeyId& id, const QuotaLimit& quota,
-                                                  Timestamp start, std::uint64_t end) const = 0;
+    // Another thread reads this. Until it has, the answer is empty, and the decision is discarded
+    // and made again. So the question must not depend on the clock or on a balance.
+    virtual UnitsAnswer units(const UnitsQuestion& question) const = 0;
 };
 
 }}  // namespace keyledger::ledger

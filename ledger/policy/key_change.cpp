@@ -1,6 +1,8 @@
 #include "ledger/policy/key_change.hpp"
 
+#include "ledger/policy/customer_calendar.hpp"
 #include "ledger/policy/spending.hpp"
+#include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/evolve.hpp"
 
 #include <utility>
@@ -31,8 +33,12 @@ Draft change_of(const Circumstances& given, const KeyState& key, KeyChanged chan
     const auto &before = changed.quota_before(), &after = changed.quota_after();
     if (changed.changes_quota() && after && after->is_calendar()) {
         const bool goes_on = before && has_same_windows(*before, *after);
-        changed.window =
-            current_window(given, *after, goes_on ? given.state.use(key.id).quota_window : 0);
+        const std::optional<Timestamp> end =
+            joins_next_period(given, changed)
+                ? calendar_of(given, *after)(*changed.effective_at + short_period_max)
+                : calendar_window_end(goes_on ? given.state.use(key.id).quota_window : 0, given.now,
+                                      calendar_of(given, key, *after));
+        changed.window = end->time_since_epoch().count();
     }
     return on_key_stream(key, std::move(changed));
 }

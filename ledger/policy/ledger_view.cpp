@@ -29,6 +29,15 @@ bool LedgerView::any_key_in(const KeyState& account, const KeyPredicate& holds) 
     return found;
 }
 
+bool LedgerView::any_key_on_plan(std::string_view workspace, std::string_view slug,
+                                 const KeyPredicate& holds) const {
+    bool found = false;
+    each_key(workspace, [&](const KeyState& key) {
+        found = found || (key.settings.plan == slug && holds(key));
+    });
+    return found;
+}
+
 const KeyState* LedgerView::customer(std::string_view workspace, std::string_view owner) const {
     std::optional<KeyId> found;
     each_key_of_owner(workspace, owner, [&](const KeyState& one) {

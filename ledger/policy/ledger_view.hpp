@@ -64,6 +64,9 @@ public:
                                   const KeyPredicate& holds) const;
     // The same for the keys in an account, including revoked ones.
     virtual bool any_key_in(const KeyState& account, const KeyPredicate& holds) const;
+    // The same for the keys and accounts on a plan.
+    virtual bool any_key_on_plan(std::string_view workspace, std::string_view slug,
+                                 const KeyPredicate& holds) const;
     // The owner's customer, even a closed one; null if there is none. `owner` is tidied().
     virtual const KeyState* customer(std::string_view workspace, std::string_view owner) const;
     // False only if no workspace has ever had one.

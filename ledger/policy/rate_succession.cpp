@@ -16,11 +16,6 @@ struct KeyLine {
     std::uint32_t places = 0;
 };
 
-const RateLimit* rate_limit_in_force(const Circumstances& given, const KeyState& key) {
-    const WorkspaceDocument& workspace = given.state.workspace(key.workspace)->document;
-    return effective_rate_limit(key, workspace, account_of(given.state, key));
-}
-
 // Which key replaced which is not stored. It follows from their order, so every call agrees on it.
 std::uint32_t places_to_continue(const Circumstances& given, std::span<const KeyState> owned,
                                  const KeyState& key, const RateLimit& rate) {
@@ -31,7 +26,7 @@ std::uint32_t places_to_continue(const Circumstances& given, std::span<const Key
             lines, [&](const KeyLine& line) { return has_ended_before(*line.newest, next); });
     };
     for (const KeyState& other : owned) {
-        const RateLimit* its = end_of(other) < start ? nullptr : rate_limit_in_force(given, other);
+        const RateLimit* its = end_of(other) < start ? nullptr : terms_of(given.state, other).rate;
         if (!its || its->window != rate.window) continue;
         if (*its != rate && other.environment != key.environment) continue;
         std::uint32_t places = given.state.rate_taken(other.id, rate, given.now);
@@ -50,7 +45,7 @@ std::uint32_t places_to_continue(const Circumstances& given, std::span<const Key
 void continue_rate_window(const Circumstances& given, std::span<const KeyState> owned,
                           std::size_t created, std::vector<Draft>& events) {
     const KeyState key = key_created_by(given, events[created]);
-    const RateLimit* rate = rate_limit_in_force(given, key);
+    const RateLimit* rate = terms_of(given.state, key).rate;
     const KeyState* account = account_of(given.state, key);
     if (!rate || (account && is_within(account->rate_limit(), std::optional(*rate)))) return;
     const std::uint32_t places = places_to_continue(given, owned, key, *rate);

@@ -2,7 +2,8 @@
 // Makes a quota whose windows change count what was used inside the new window.
 //
 // Replaying KeyChanged or PlanSet carries the old count over. The leader looks up the recorded
-// usage, and states the difference as a lease or a return, which every released program reads.
+// usage, and states the balance in QuotaRecounted. Below format 6, it states the difference as a
+// lease or a return, which every released program reads.
 
 #include "ledger/policy/circumstances.hpp"
 
@@ -24,7 +25,11 @@ void correct_count(const Circumstances& given, const KeyState& key, std::int64_t
 // Whether it gives the plan's users other windows or billing periods.
 bool moves_windows(const PlanSet& set);
 
-// Appends the corrections for all changes of keys and plans among the events.
+// Whether it may pay debts of the plan's customers. RecountPlanUsers does that.
+bool raises_limit(const PlanSet& set);
+
+// Appends the corrections for all changes of keys and plans among the events, and pays the debts
+// that these, credits or returned leases cover.
 void append_recounts(const Circumstances& given, std::vector<Draft>& events);
 
 std::vector<Draft> late_recounts(const Circumstances& given, const RecountPlanUsers& command);

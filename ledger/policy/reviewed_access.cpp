@@ -4,6 +4,7 @@
 #include "ledger/rules/account_standing.hpp"
 #include "ledger/rules/judge.hpp"
 #include "ledger/rules/key_scopes.hpp"
+#include "ledger/rules/key_terms.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -27,13 +28,13 @@ ReviewedAccess::ReviewedAccess(KeyState key, const KeyState* account,
     : key_(std::move(key)), granted_(granted_scopes(key_, workspace)), grants_(std::move(grants)) {
     if (key_.workspace != system_slug) grants_ = {AdminGrant{scopes_in_force(key_, workspace)}};
     std::erase_if(grants_, [](const AdminGrant& grant) { return grant.scopes.empty(); });
-    if (const RateLimit* rate = effective_rate_limit(key_, workspace, account))
-        key_.settings.rate_limit = *rate;
-    if (!key_.settings.quota) key_.settings.quota = key_.plan.quota;
-    if (!account) return;
-    AccountStanding::of(account).impose_on(key_);
-    shared_.rate_limit = account->rate_limit();
-    shared_.quota = account->quota();
+    const KeyTerms terms(key_, workspace, account);
+    const auto copy = [](const auto* one) { return one ? std::optional(*one) : std::nullopt; };
+    key_.settings.rate_limit = copy(terms.rate);
+    key_.settings.quota = copy(terms.quota);
+    shared_.rate_limit = copy(terms.account_rate);
+    shared_.quota = copy(terms.account_quota);
+    terms.standing().impose_on(key_);
 }
 
 bool ReviewedAccess::exceeds(const ReviewedAccess& kept) const {

@@ -3,6 +3,9 @@
 #include "ledger/rules/evolve.hpp"
 #include "ledger/values/calendar.hpp"
 
+#include <algorithm>
+#include <array>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -10,10 +13,14 @@ namespace keyledger { inline namespace ledger {
 
 namespace {
 
-bool has_units_for(const Circumstances& given, const KeyState& key, std::uint64_t cost) {
-    const auto& quota = key.quota();
-    if (!quota) return true;
-    return std::cmp_less_equal(cost, quota_remaining(*quota, given.state.use(key.id), given.now));
+Limit quota_without_room(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost) {
+    const auto lacks_units = [&](const KeyState* payer, const QuotaLimit* quota) {
+        if (!quota) return false;
+        const KeyUse use = given.state.use(payer->id);
+        return std::cmp_greater(cost, quota_remaining(*quota, use, given.now));
+    };
+    if (lacks_units(terms.key, terms.quota)) return Limit::quota;
+    return lacks_units(terms.account, terms.account_quota) ? Limit::account_quota : Limit::none;
 }
 
 }  // namespace
@@ -25,6 +32,10 @@ bool has_suspended_account(const LedgerView& state, const KeySettings& key) {
 
 const KeyState* account_of(const LedgerView& state, const KeyState& key) {
     return key.settings.account ? state.key(*key.settings.account) : nullptr;
+}
+
+KeyTerms terms_of(const LedgerView& state, const KeyState& key) {
+    return {key, state.workspace(key.workspace)->document, account_of(state, key)};
 }
 
 CalendarLookup calendar_of(const Circumstances& given, const QuotaLimit& quota) {
@@ -41,28 +52,31 @@ std::int64_t current_window(const Circumstances& given, const QuotaLimit& quota,
     return calendar_window_end(last_window, given.now, end_after)->time_since_epoch().count();
 }
 
-Limit admit_check(const Circumstances& given, const KeyState& key,
-                  const WorkspaceDocument& workspace, std::uint64_t cost) {
+Limit admit_check(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost) {
+    struct Window {
+        KeyId id;
+        const RateLimit* rate;
+        Limit name;
+    };
+    const std::array windows{Window{terms.key->id, terms.rate, Limit::rate},
+                             Window{burst_id(terms.key->id), terms.burst, Limit::rate},
+                             Window{terms.payer().id, terms.account_rate, Limit::account_rate}};
     LedgerView& state = given.state;
-    const KeyState* account = account_of(state, key);
-    const RateLimit* rate = effective_rate_limit(key, workspace, account);
-    const RateLimit* shared = account ? effective_rate_limit(*account, workspace) : nullptr;
-    if (rate && !state.rate_open(key.id, *rate, given.now)) return Limit::rate;
-    if (shared && !state.rate_open(account->id, *shared, given.now)) return Limit::account_rate;
-    if (!has_units_for(given, key, cost)) return Limit::quota;
-    if (account && !has_units_for(given, *account, cost)) return Limit::account_quota;
+    for (const auto& [id, rate, name] : windows)
+        if (rate && !state.rate_open(id, *rate, given.now)) return name;
+    if (const Limit full = quota_without_room(given, terms, cost); full != Limit::none) return full;
     // Other threads count in the same windows, so the room may be gone by now.
-    if (rate && !state.take_rate(key.id, *rate, given.now)) return Limit::rate;
-    if (!shared || state.take_rate(account->id, *shared, given.now)) return Limit::none;
-    if (rate) state.return_rate(key.id, *rate, given.now);
-    return Limit::account_rate;
+    for (const Window& window : windows) {
+        if (!window.rate || state.take_rate(window.id, *window.rate, given.now)) continue;
+        for (const Window& taken : std::span(windows.data(), &window))
+            if (taken.rate) state.return_rate(taken.id, *taken.rate, given.now);
+        return window.name;
+    }
+    return Limit::none;
 }
 
-Limit admit_further_check(const Circumstances& given, const KeyState& key, std::uint64_t cost) {
-    if (cost == 0) return Limit::none;
-    if (!has_units_for(given, key, cost)) return Limit::quota;
-    const KeyState* account = account_of(given.state, key);
-    return account && !has_units_for(given, *account, cost) ? Limit::account_quota : Limit::none;
+Limit admit_further_check(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost) {
+    return cost == 0 ? Limit::none : quota_without_room(given, terms, cost);
 }
 
 UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64_t cost) {
@@ -79,7 +93,18 @@ UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64
     if (quota && quota->is_calendar() &&
         (cost > 0 || !is_window_over(*quota, use.quota_window, given.now)))
         row.window = current_window(given, *quota, use.quota_window);
+    if (use.credits > 0 && quota && !key.is_customer()) {
+        const std::int64_t left =
+            quota_remaining(*quota, use, given.now) - static_cast<std::int64_t>(cost);
+        state_spent_credits(given, key, use.credits, std::min(use.credits, left), row);
+    }
     return row;
+}
+
+void state_spent_credits(const Circumstances& given, const KeyState& payer, std::int64_t before,
+                         std::int64_t after, UseRow& row) {
+    if (before != after && !payer.is_customer() && given.state.formats().agreed >= split_format)
+        row.credits_spent = std::max<std::int64_t>(before, 0) - std::max<std::int64_t>(after, 0);
 }
 
 Result<const KeyState*> key_to_bill(const Circumstances& given, const KeyId& id) {

@@ -2,6 +2,7 @@
 // Which limits apply to a key, and the rows that take units from their quotas.
 
 #include "ledger/policy/circumstances.hpp"
+#include "ledger/rules/key_terms.hpp"
 
 #include <cstdint>
 #include <vector>
@@ -10,6 +11,7 @@ namespace keyledger { inline namespace ledger {
 
 // Null if the key has none.
 const KeyState* account_of(const LedgerView& state, const KeyState& key);
+KeyTerms terms_of(const LedgerView& state, const KeyState& key);
 bool has_suspended_account(const LedgerView& state, const KeySettings& key);
 
 // Falls back to UTC if the zone is unknown here. Both arguments must outlive the result.
@@ -22,13 +24,15 @@ std::int64_t current_window(const Circumstances& given, const QuotaLimit& quota,
 
 // Takes a place in each rate window if every limit of the key and its account has room for a check
 // of that cost. Otherwise takes nothing, and returns the first limit that has none.
-Limit admit_check(const Circumstances& given, const KeyState& key,
-                  const WorkspaceDocument& workspace, std::uint64_t cost);
+Limit admit_check(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost);
 // For a request that has passed a check already: only quotas count, and only if it costs more.
-Limit admit_further_check(const Circumstances& given, const KeyState& key, std::uint64_t cost);
+Limit admit_further_check(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost);
 
 // A row that takes `cost` from the quota of a key or account, and counts no check.
 UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64_t cost);
+// Sets UseRow::credits_spent from the payer's credits or debt before and after the row.
+void state_spent_credits(const Circumstances& given, const KeyState& payer, std::int64_t before,
+                         std::int64_t after, UseRow& row);
 
 // The key of a charge or refund. Its status doesn't matter, since the work is over.
 Result<const KeyState*> key_to_bill(const Circumstances& given, const KeyId& id);

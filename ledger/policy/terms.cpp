@@ -1,5 +1,6 @@
 #include "ledger/policy/terms.hpp"
 
+#include "ledger/policy/customer_calendar.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/values/calendar.hpp"
@@ -56,16 +57,20 @@ void anchor_own_quota(const KeySettings& before, KeySettings& after) {
     apply_billing_anchor(quota, after.billing_anchor);
 }
 
-Result<void> schedule_next_plan(const Circumstances& given, const Plans& plans,
+Result<void> schedule_next_plan(const Circumstances& given, std::string_view workspace,
                                 const KeySettings& before, KeySettings& after) {
     if (after.closed_at || after.next_plan == after.plan) after.next_plan.clear();
     after.next_plan_at.reset();
     if (after.next_plan.empty()) return {};
+    const Plans& plans = plans_of(given, workspace);
     if (!plans.find_live(after.next_plan))
         return Rejection{Refusal::unknown_plan, "/nextPlan", {after.next_plan}};
     const QuotaLimit calendar = calendar_under(plans, after);
     const bool stays = before.next_plan_at && calendar == calendar_under(plans, before);
-    after.next_plan_at = stays ? before.next_plan_at : current_period_end(given, calendar);
+    const KeyState* customer =
+        before.customer_since ? given.state.customer(workspace, before.owner) : nullptr;
+    after.next_plan_at =
+        stays ? before.next_plan_at : current_period_end(given, calendar, customer);
     return {};
 }
 
@@ -87,10 +92,12 @@ Result<void> settle_terms(const Circumstances& given, std::string_view workspace
         after.quota_override = override_of(*after.quota);
     after.quota.reset();
     settle_billing_day(plans, after);
-    return schedule_next_plan(given, plans, before, after);
+    return schedule_next_plan(given, workspace, before, after);
 }
 
-Timestamp current_period_end(const Circumstances& given, const QuotaLimit& calendar) {
+Timestamp current_period_end(const Circumstances& given, const QuotaLimit& calendar,
+                             const KeyState* customer) {
+    if (customer) return *calendar_of(given, *customer, calendar)(given.now);
     return Timestamp(Duration(current_window(given, calendar, 0)));
 }
 

@@ -14,7 +14,9 @@ namespace keyledger { inline namespace ledger {
 Result<void> settle_terms(const Circumstances& given, std::string_view workspace,
                           const KeySettings& before, KeySettings& after);
 
-// When the billing period that is under way in this calendar ends.
-Timestamp current_period_end(const Circumstances& given, const QuotaLimit& calendar);
+// When the billing period that is under way in this calendar ends. A customer's may have joined
+// the next one.
+Timestamp current_period_end(const Circumstances& given, const QuotaLimit& calendar,
+                             const KeyState* customer = nullptr);
 
 }}  // namespace keyledger::ledger

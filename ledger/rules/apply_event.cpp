@@ -1,5 +1,6 @@
 #include "ledger/rules/apply_event.hpp"
 
+#include "ledger/rules/evolve.hpp"
 #include "ledger/rules/overloaded.hpp"
 
 #include <algorithm>
@@ -90,6 +91,8 @@ private:
         change_leases(returned.of_key, returned);
         change_balance(returned);
     }
+
+    void on(const QuotaRecounted& recounted) { change_balance(recounted); }
 
     // Nodes.
 

@@ -3,6 +3,7 @@
 #include "ledger/rules/quota.hpp"
 #include "ledger/values/calendar.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -42,15 +43,18 @@ CalendarPeriod billing_period(const KeyState& customer, Timestamp time) {
     return {quota_window_start(calendar, time, end_after), end_after(time)};
 }
 
-void anticipate_next_plan(KeyState& customer, KeyUse& use, const Plans& plans, Timestamp now) {
+void anticipate_next_plan(KeyState& customer, KeyUse& use, const Plans& plans, Timestamp now,
+                          std::uint32_t format) {
     if (!is_next_plan_due(customer, now)) return;
     const std::optional<QuotaLimit> before = customer.quota();
     customer.settings.plan = std::exchange(customer.settings.next_plan, {});
-    customer.settings.next_plan_at.reset();
+    const Timestamp start = *std::exchange(customer.settings.next_plan_at, std::nullopt);
     resolve_plan(customer, plans);
     const std::optional<QuotaLimit>& after = customer.quota();
     if (!before || !after || has_same_windows(*before, *after)) return;
-    const Timestamp end = after->is_calendar() ? period_end_after(*after, now) : Timestamp{};
+    const bool may_join = format >= split_format && after->unit >= CalendarUnit::week;
+    const Timestamp inside = may_join ? std::max(now, start + short_period_max) : now;
+    const Timestamp end = after->is_calendar() ? period_end_after(*after, inside) : Timestamp{};
     carry_counts(use, before, after, now, end.time_since_epoch().count());
 }
 

@@ -58,6 +58,7 @@ const KeyId* key_of(const EventBody& body) {
 }
 
 const KeyId* key_of_lease(const EventBody& body) {
+    if (const auto* recounted = std::get_if<QuotaRecounted>(&body)) return &recounted->of_key;
     if (const auto* leased = std::get_if<QuotaLeased>(&body)) return &leased->of_key;
     if (const auto* returned = std::get_if<QuotaReturned>(&body)) return &returned->of_key;
     return nullptr;

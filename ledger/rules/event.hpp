@@ -141,6 +141,9 @@ struct KeyChanged {
     bool of_account = false;
     // If it starts a customer's next plan: the end of the period, which is before the event.
     std::optional<Timestamp> effective_at{};
+    // Since format 6: the debt of a quota without a window, which returns with that quota. It is
+    // stated here, because retention removes the recount.
+    std::uint64_t resting_debt = 0;
     bool has(Setting setting) const { return (changed >> static_cast<unsigned>(setting)) & 1U; }
     // Whether it changes the quota in force. If so, the next two say how.
     bool changes_quota() const {
@@ -206,6 +209,7 @@ struct KeyCredited {
     KeyId key;
     std::uint64_t units = 0;
     std::uint64_t withdrawn = 0;  // unspent credits that are taken back; then `units` is 0
+    std::uint64_t spent = 0;  // since format 6: those that pay a debt, unless it is a customer's
     std::int64_t net_units() const { return static_cast<std::int64_t>(units - withdrawn); }
     friend bool operator==(const KeyCredited&, const KeyCredited&) = default;
 };
@@ -216,6 +220,22 @@ struct BilledUse {
     std::uint64_t checks = 0, units = 0;
     std::uint32_t refunded = 0;       // units of the current billing period
     std::uint32_t refunded_late = 0;  // units of earlier ones
+    // Since format 6: what the row adds to the units that credits paid, and to those that nothing
+    // covered. The plan has the rest. A row that pays a debt has only these.
+    bool has_split = false;
+    std::int64_t from_credits = 0, overage = 0;
+    // Set if a refund has named a key of another environment than that of the units that it takes:
+    // that key's environment, or "*" for the customer itself.
+    std::string refunded_to{};
+    // In these two, the customer itself has the empty environment.
+    std::string named_environment() const {
+        if (refunded_to.empty()) return environment;
+        return refunded_to == "*" ? std::string() : refunded_to;
+    }
+    void name_environment(const std::string& named) {
+        if (named != environment && (refunded > 0 || refunded_late > 0))
+            refunded_to = named.empty() ? std::string("*") : named;
+    }
     friend bool operator==(const BilledUse&, const BilledUse&) = default;
 };
 
@@ -249,6 +269,14 @@ struct UseRow {
     std::uint32_t unrestored = 0;  // the part of `refunded` that the quota doesn't get back
     std::optional<BilledUse> billed{};  // only in rows of customers
     bool derived = false;  // the token was derived from the secret; not marked before format 5
+    // Since format 6, in a refund or payment: it concerns the newest units up to this time. In a
+    // customer's report for a day that retention has removed, it is `first`, and `last` is now.
+    // Other rows of that report keep the times of its checks, so there this is now.
+    Timestamp used_at{};
+    // Since format 6, and never with `billed`: the credits that it spends or gets back, and what it
+    // takes off the debt that has rested since `used_at`. Summaries keep both for recounts.
+    std::int64_t credits_spent = 0, debt_refunded = 0;
+    bool is_of_removed_day() const { return cost > 0 && used_at > last; }
     // Whether it counts towards the key's last use.
     bool is_valid_check() const { return outcome == Outcome::valid && count > 0; }
     friend bool operator==(const UseRow&, const UseRow&) = default;
@@ -378,6 +406,18 @@ struct QuotaReturned {
     friend bool operator==(const QuotaReturned&, const QuotaReturned&) = default;
 };
 
+// The leader has worked out a quota's balance from the recorded usage, and states it.
+struct QuotaRecounted {
+    static constexpr EventKind event_kind{.name = "QuotaRecounted", .format = 6, .confined = true};
+    KeyId of_key;
+    std::int64_t window = 0;  // as KeyUse::quota_window
+    std::uint64_t spent = 0;
+    std::uint64_t credits = 0, debt = 0;  // at most one of them is set
+    std::uint64_t credits_spent = 0;      // in this window
+    bool new_windows = false;             // it follows a change of calendar, and not just a payment
+    friend bool operator==(const QuotaRecounted&, const QuotaRecounted&) = default;
+};
+
 using AnyFact =
     std::variant<WorkspaceCreated, WorkspaceChanged, KeyCreated, KeyScoped, KeyChanged, KeyRotated,
                  KeySuspended, KeyResumed, KeyRevoked, KeysUsed, UsageGap, LedgerStarted,
@@ -388,7 +428,7 @@ using AnyFact =
                  EdgeStarted, EdgeStopped, UsageReported, FeedSealed, IdentitySet,
                  ReviewOpened, ReviewListed, ReviewDecided, ReviewClosed,
                  TokenKeySet, PlanSet, StatementsPosted, RequestAnswered,
-                 FormatRaised, SettingsStated, EventRemoved>;
+                 FormatRaised, SettingsStated, QuotaRecounted, EventRemoved>;
 // All but EventRemoved, the last one.
 inline constexpr std::size_t stored_kinds = std::variant_size_v<AnyFact> - 1;
 
@@ -428,7 +468,7 @@ std::string_view type_name(const EventBody& body);
 // The key whose stream the event belongs to; null for events of the other streams.
 const KeyId* key_of(const EventBody& body);
 
-// The key whose quota the event speaks of; null for all but QuotaLeased and QuotaReturned.
+// The key whose quota the event speaks of; null for all but leases, returns and recounts.
 const KeyId* key_of_lease(const EventBody& body);
 
 // The slug of the plan that the event puts its key on; empty if it names none.

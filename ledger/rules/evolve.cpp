@@ -141,6 +141,13 @@ void evolve(KeyUse& use, const UseRow& row, const QuotaLimit* quota, std::uint64
     take_units(use, *quota, row.cost);
 }
 
+void evolve(KeyUse& use, const QuotaRecounted& recounted) {
+    use.quota_window = recounted.window;
+    use.quota_spent = recounted.spent;
+    use.credits = static_cast<std::int64_t>(recounted.credits - recounted.debt);
+    use.beyond_limit = std::min(recounted.credits_spent + recounted.debt, quota_limit_max);
+}
+
 void evolve(WorkspaceState& workspace, const Event& event) {
     if (const auto* set = std::get_if<TokenKeySet>(&event.body)) {
         workspace.token_key = set->public_key;  // the document and its revision stay

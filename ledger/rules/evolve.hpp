@@ -28,6 +28,8 @@ const QuotaLimit* quota_spent_by(const KeysUsed& used, const KeyState& key);
 // A use that was counted. `quota` is what it is counted against; null if there is none.
 void evolve(KeyUse& use, const UseRow& row, const QuotaLimit* quota, std::uint64_t seq);
 
+void evolve(KeyUse& use, const QuotaRecounted& recounted);
+
 // A WorkspaceCreated, WorkspaceChanged or PlanSet, or a TokenKeySet for `system`.
 void evolve(WorkspaceState& workspace, const Event& event);
 

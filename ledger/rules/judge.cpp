@@ -92,45 +92,4 @@ std::vector<std::string_view> missing_scopes(const KeyState& key,
     return missing;
 }
 
-namespace {
-
-const RateLimit* rate_or_null(const std::optional<RateLimit>& rate) {
-    return rate ? &*rate : nullptr;
-}
-
-const RateLimit* rate_of_environment(const KeyState& key, const WorkspaceDocument& workspace) {
-    const Environment* environment = find_environment(workspace, key.environment);
-    return environment ? rate_or_null(environment->rate_limit) : nullptr;
-}
-
-// In checks per second. Null is no limit.
-bool is_lower_rate(const RateLimit* one, const RateLimit* other) {
-    if (!one || !other) return one != nullptr;
-    const auto seconds = [](const RateLimit* rate) { return rate->window / window_min; };
-    return one->limit * seconds(other) < other->limit * seconds(one);
-}
-
-[[gnu::noinline]] const RateLimit* planned_key_rate(const KeyState& key,
-                                                    const WorkspaceDocument& workspace,
-                                                    const KeyState* account) {
-    const RateLimit* of_environment = rate_of_environment(key, workspace);
-    const bool is_reduced = std::ranges::any_of(workspace.environments, [&](const auto& other) {
-        return is_lower_rate(of_environment, rate_or_null(other.rate_limit));
-    });
-    return std::min({account ? rate_or_null(account->plan.key_rate_limit) : nullptr,
-                     rate_or_null(key.plan.key_rate_limit), is_reduced ? of_environment : nullptr,
-                     rate_or_null(key.rate_limit())},
-                    is_lower_rate);
-}
-
-}  // namespace
-
-const RateLimit* effective_rate_limit(const KeyState& key, const WorkspaceDocument& workspace,
-                                      const KeyState* account) {
-    if (key.is_account()) return rate_or_null(key.rate_limit());
-    if (key.plan.key_rate_limit || (account && account->plan.key_rate_limit)) [[unlikely]]
-        return planned_key_rate(key, workspace, account);
-    return key.rate_limit() ? &*key.rate_limit() : rate_of_environment(key, workspace);
-}
-
 }}  // namespace keyledger::ledger

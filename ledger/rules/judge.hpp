@@ -58,11 +58,4 @@ std::vector<std::string_view> missing_scopes(const KeyState& key,
                                              const WorkspaceDocument& workspace,
                                              std::span<const std::string_view> wanted);
 
-// The key's own rate limit, else its plan's, else its environment's; null if there is none. The
-// environment's doesn't apply to an account. Under a plan's `keyRateLimit`, it is the lowest of
-// that, the key's own, and that of an environment with a lower limit than another one.
-// `account` is that of the key, and the result may point into it.
-const RateLimit* effective_rate_limit(const KeyState& key, const WorkspaceDocument& workspace,
-                                      const KeyState* account = nullptr);
-
 }}  // namespace keyledger::ledger

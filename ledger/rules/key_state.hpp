@@ -97,7 +97,7 @@ struct KeyState {
     std::optional<ImportedHash> imported_hash{};
     PlanLimits plan{};
 
-    // The limits in force: its own, or else its plan's. See also effective_rate_limit().
+    // Its own limits, or else its plan's. Checks go by KeyTerms.
     const std::optional<QuotaLimit>& quota() const {
         return settings.quota ? settings.quota : plan.quota;
     }

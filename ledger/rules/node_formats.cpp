@@ -37,6 +37,7 @@ bool translates_scopes(const PortalSettings& portal) {
 }
 
 std::uint32_t format_of_document(const WorkspaceDocument& document) {
+    if (has_free_environment(document)) return free_environments_format;
     if (!document.token_from.empty()) return token_from_format;
     if (!document.resource_scopes.empty()) return resource_scopes_format;
     if (document.has_customer_rules()) return membership_format;
@@ -47,6 +48,21 @@ std::uint32_t format_of_document(const WorkspaceDocument& document) {
     if (document.max_token_lifetime) return TokenKeySet::event_kind.format;
     if (document.max_key_lifetime) return limits_format;
     return document.portal ? portals_format : ledger_format_oldest;
+}
+
+bool needs_split_format(const UseRow& row) {
+    const auto& bill = row.billed;
+    return row.used_at != Timestamp{} || (row.credits_spent | row.debt_refunded) != 0 ||
+           (bill && (bill->has_split || bill->from_credits != 0 || bill->overage != 0 ||
+                     !bill->refunded_to.empty()));
+}
+
+bool needs_split_format(const Statement& statement) {
+    return statement.plan_since || !statement.earlier_plans.empty() ||
+           statement.status != KeyStatus::active ||
+           std::ranges::any_of(statement.sums.lines, [](const StatementLine& line) {
+               return line != StatementLine{line.environment, line.cost, line.adjustments};
+           });
 }
 
 }  // namespace
@@ -93,6 +109,7 @@ FormatNeed format_need(const KeyChanged& changed) {
         if (changed.has(field.setting)) raise_need(need, field.change_format, field.name);
     raise_need(need, changed.before);
     if (changed.of_account) raise_need(need, customers_format, "owner");
+    if (changed.resting_debt != 0) raise_need(need, split_format, "quota");
     return need;
 }
 
@@ -110,8 +127,27 @@ std::uint32_t format_of(const KeyCreated& created) {
 
 // Its other new fields appear only with keys that have raised the format already.
 std::uint32_t format_of(const KeysUsed& used) {
+    for (const UseRow& row : used.rows)
+        if (needs_split_format(row)) return split_format;
     if (!used.is_charge()) return ledger_format_oldest;
     return used.rows.front().refunded > 0 ? refunds_format : limits_format;
+}
+
+std::uint32_t format_of(const UsageSummarized& summarized) {
+    const auto has_split = [](const StatedUse& row) { return !row.paid.empty(); };
+    return std::ranges::any_of(summarized.rows, has_split) ? split_format : retention_format;
+}
+
+std::uint32_t format_of(const StatementsPosted& posted) {
+    for (const FinalStatement& one : posted.statements)
+        if (needs_split_format(one.statement)) return split_format;
+    for (const CustomerBook& book : posted.books) {
+        const BookTerms& terms = book.terms;
+        if (terms.has_split || terms.is_suspended || terms.expires_at) return split_format;
+        for (const Statement& statement : book.open)
+            if (needs_split_format(statement)) return split_format;
+    }
+    return StatementsPosted::event_kind.format;
 }
 
 std::uint32_t format_of(const ValuesErased& erased) {
@@ -123,6 +159,7 @@ std::uint32_t format_of(const KeyChanged& changed) {
 }
 
 std::uint32_t format_of(const KeyCredited& credited) {
+    if (credited.spent != 0) return split_format;
     return credited.withdrawn != 0 ? customer_terms_format : KeyCredited::event_kind.format;
 }
 

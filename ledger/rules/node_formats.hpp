@@ -62,6 +62,8 @@ std::uint32_t format_of(const Fact&) {
 std::uint32_t format_of(const FormatRaised& raised);
 std::uint32_t format_of(const KeyCreated& created);
 std::uint32_t format_of(const KeysUsed& used);
+std::uint32_t format_of(const UsageSummarized& summarized);
+std::uint32_t format_of(const StatementsPosted& posted);
 std::uint32_t format_of(const ValuesErased& erased);
 std::uint32_t format_of(const KeyChanged& changed);
 std::uint32_t format_of(const KeyCredited& credited);

@@ -153,7 +153,7 @@ Timestamp quota_window_start(const QuotaLimit& quota, Timestamp now,
                              const CalendarLookup& end_after) {
     if (quota.window) return window_end(now, *quota.window) - *quota.window;
     if (!quota.is_calendar()) return {};
-    constexpr std::array days_beyond_window{0, 2, 8, 32, 367};  // by CalendarUnit
+    constexpr std::array days_beyond_window{0, 2, 9, 33, 368};  // by CalendarUnit, even if joined
     Timestamp start =
         now - std::chrono::days(days_beyond_window.at(static_cast<std::size_t>(quota.unit)));
     for (auto end = end_after(start); end && *end <= now; end = end_after(start)) start = *end;

@@ -54,22 +54,22 @@ void take_overdrawn_units(KeyUse& use, std::int64_t window, std::uint64_t cost,
 // `recredited` of the units go to the credits, and the rest to the window.
 void refund_units(KeyUse& use, std::uint64_t units, std::uint64_t recredited);
 
-// Asks how many units a key has used since a time, and not got back.
-struct UnitsQuestion {
-    KeyId key;
-    Timestamp since{};
-    bool in_account = false;   // only since it joined its current account
-    std::uint64_t enough = 0;  // the answer is at most this
-    bool with_owner = false;   // only since it left another owner or account
-};
-
-// The recorded use of a key or account since some time, less refunds.
-struct UnitsSince {
-    std::uint64_t units = 0;
-    std::uint64_t from_credits = 0;  // of those; at least so many unless `knows_credits`
-    bool knows_credits = false;
-    bool is_behind = false;  // the quota has counted uses that aren't committed yet
-};
+inline std::uint64_t less_or_zero(std::uint64_t units, std::uint64_t taken) {
+    return units > taken ? units - taken : 0;
+}
+inline std::uint64_t credits_of(const KeyUse& use) {
+    return static_cast<std::uint64_t>(use.credits > 0 ? use.credits : 0);
+}
+inline std::uint64_t debt_of(const KeyUse& use) {
+    return static_cast<std::uint64_t>(use.credits < 0 ? -use.credits : 0);
+}
+// In the window that `use` counts.
+inline std::uint64_t credits_spent_of(const KeyUse& use) {
+    return less_or_zero(use.beyond_limit, debt_of(use));
+}
+inline bool never_resets(const std::optional<QuotaLimit>& quota) {
+    return quota && !quota->window && !quota->is_calendar();
+}
 
 // The end of the calendar window that is current at `now`. `last_window` is the last one that was
 // opened, or 0; `end_after` looks up the quota's next end in the calendar.

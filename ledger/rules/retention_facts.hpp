@@ -11,6 +11,7 @@
 #include "ledger/values/held_units.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/outcome.hpp"
+#include "ledger/values/paid_units.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -49,6 +50,13 @@ inline bool is_move_mark(const DayOfUse& entry) {
     return (entry.count | entry.cost | entry.refunded | entry.excess) == 0;
 }
 
+// What a customer's rows of one day (UTC) have stated about one environment.
+struct PaidDay {
+    Timestamp day{};
+    PaidUnits units{};
+    friend bool operator==(const PaidDay&, const PaidDay&) = default;
+};
+
 // The last successful check with one of several secrets.
 struct StatedSecret {
     std::uint32_t version = 0;
@@ -64,6 +72,7 @@ struct StatedUse {
     QuotaLeases leases;
     std::vector<StatedSecret> secrets;  // of a key that has had several
     std::vector<DayOfUse> days;         // what no earlier summary has stated
+    std::vector<PaidDay> paid{};        // likewise; since format 6
     friend bool operator==(const StatedUse&, const StatedUse&) = default;
 };
 

@@ -4,6 +4,7 @@
 
 #include "ledger/base/time.hpp"
 #include "ledger/rules/event_kind.hpp"
+#include "ledger/rules/key_state.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/limits.hpp"
 
@@ -24,16 +25,39 @@ struct StatementTerms {
     friend bool operator==(const StatementTerms&, const StatementTerms&) = default;
 };
 
+// Units and how they were paid, or a change of that. The plan has covered the rest.
+struct BookedUnits {
+    std::int64_t cost = 0, from_credits = 0, overage = 0;
+    friend bool operator==(const BookedUnits&, const BookedUnits&) = default;
+};
+
 struct StatementLine {
     std::string environment{};  // empty for charges to the customer itself
     std::int64_t cost = 0, adjustments = 0;
+    // The rest is empty below format 6.
+    std::string plan{};
+    std::int64_t cost_credits = 0, cost_overage = 0, adjusted_credits = 0, adjusted_overage = 0;
+    // `cost` and `adjustments` have a refund under the environment that it names, which may not be
+    // that of its units. used() and adjusted(), which make the statement's `lines`, add these.
+    std::int64_t cost_moved = 0, adjusted_moved = 0;
+    BookedUnits used() const;
+    BookedUnits adjusted() const;
     friend bool operator==(const StatementLine&, const StatementLine&) = default;
 };
 
 struct StatementSums {
     std::int64_t allowed = 0, credits = 0, refunded = 0, excess = 0;
-    std::vector<StatementLine> lines{};  // sorted by environment; none is all zero
+    std::vector<StatementLine> lines{};  // sorted by environment and plan; none is all zero
     friend bool operator==(const StatementSums&, const StatementSums&) = default;
+};
+
+// A part of a period with one plan and one limit.
+struct PlanSpan {
+    std::string plan{};
+    Timestamp from{}, until{};
+    std::int64_t included = 0;  // as in StatementTerms
+    BookedUnits units{};
+    friend bool operator==(const PlanSpan&, const PlanSpan&) = default;
 };
 
 struct Statement {
@@ -41,6 +65,10 @@ struct Statement {
     bool is_extra = false;  // it only holds what arrived after a closed customer's last statement
     StatementTerms terms{};
     StatementSums sums{};
+    // When `terms` began. Without it, the split isn't known, and the next two are empty.
+    std::optional<Timestamp> plan_since{};
+    std::vector<PlanSpan> earlier_plans{};  // the units that they lack were used under `terms`
+    KeyStatus status = KeyStatus::active;   // in its last millisecond, as in customer_status()
     friend bool operator==(const Statement&, const Statement&) = default;
 };
 
@@ -57,6 +85,9 @@ struct BookTerms {
     Anchor anchor = 0;
     bool is_closed = false;
     StatementTerms stated{};
+    // The rest is empty below format 6.
+    bool has_split = false, is_suspended = false;
+    std::optional<Timestamp> expires_at{};
     friend bool operator==(const BookTerms&, const BookTerms&) = default;
 };
 

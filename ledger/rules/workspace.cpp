@@ -24,6 +24,10 @@ const Environment* find_environment(const WorkspaceDocument& document, std::stri
     return found == document.environments.end() ? nullptr : &*found;
 }
 
+bool has_free_environment(const WorkspaceDocument& document) {
+    return std::ranges::any_of(document.environments, &Environment::is_free);
+}
+
 bool in_catalogue(const WorkspaceDocument& document, std::string_view scope) {
     if (!is_scope(scope)) return false;
     if (document.scopes.empty()) return true;

@@ -39,6 +39,7 @@ struct Environment {
     std::string name;
     std::string tag;  // stands in the tokens
     std::optional<RateLimit> rate_limit;
+    bool is_free = false;  // the checks of its keys cost nothing: see key_terms.hpp
     friend bool operator==(const Environment&, const Environment&) = default;
 };
 
@@ -125,6 +126,8 @@ bool serves_stale(const WorkspaceDocument& document, std::optional<Duration> age
 
 // Null if there is none of that name.
 const Environment* find_environment(const WorkspaceDocument& document, std::string_view name);
+
+bool has_free_environment(const WorkspaceDocument& document);
 
 // Whether keys may be given this scope: one that the catalogue lists, `resource:*` where it lists
 // any scope of that resource, and `*` always. An empty catalogue holds every well-formed scope.

@@ -92,6 +92,8 @@ struct Event {
     requestAnswered @64 :RequestAnswered;
     formatRaised @65 :FormatRaised;
     settingsStated @66 :SettingsStated;
+    # Since format 6.
+    quotaRecounted @67 :QuotaRecounted;
   }
 
   actorIdentity @55 :ActorIdentity;  # since format 4
@@ -148,6 +150,7 @@ struct KeyChanged {
   planQuotaAfter @5 :QuotaLimit;
   ofAccount @6 :UInt64;  # since format 4; 1 if it changes the owner of an account
   effectiveAt @7 :Moment;  # since format 5; if it starts a next plan: the end of the period
+  restingDebt @8 :UInt64;  # since format 6; of a quota without a window, until that quota returns
 }
 
 struct KeyRotated {
@@ -174,6 +177,7 @@ struct KeyRevoked {}
 struct KeyCredited {
   units @0 :UInt64;
   withdrawn @1 :UInt64;  # since format 5; credits that are taken back, if `units` is 0
+  spent @2 :UInt64;      # since format 6; the units that pay a debt, unless it is a customer's
 }
 
 struct KeysUsed {
@@ -280,6 +284,17 @@ struct QuotaReturned {
   number @4 :UInt64;
   units @5 :UInt64;
   spent @6 :UInt64;
+}
+
+struct QuotaRecounted {
+  ofKeyHigh @0 :UInt64;
+  ofKeyLow @1 :UInt64;
+  window @2 :Int64;  # as in QuotaLeased
+  spent @3 :UInt64;
+  credits @4 :UInt64;
+  debt @5 :UInt64;          # never together with `credits`
+  creditsSpent @6 :UInt64;  # in this window
+  newWindows @7 :UInt64;    # 1 if it follows a change of calendar
 }
 
 struct RetentionSet {
@@ -395,6 +410,12 @@ struct UseRow {
   billedLateRefund @28 :UInt32;  # of units of earlier ones
   environment @29 :Text;
   derived @30 :UInt64;  # 1 if the token was derived from the secret
+  # Since format 6. Another value of `billed` would save a word, but look forged to older verifiers.
+  hasSplit @31 :UInt64;    # 1 if a billed row says how its units were paid
+  fromCredits @32 :Int64;  # what it adds to the units that credits paid
+  overage @33 :Int64;      # and to those that nothing covered; unless billed, `debt_refunded`
+  usedAt @34 :Int64;       # a refund or payment concerns the newest units up to this time; or 0
+  refundedTo @35 :Text;    # the named key's environment if it differs, or "*" for the customer
 }
 
 struct StatedUse {
@@ -412,6 +433,17 @@ struct StatedUse {
   beyondLimit @11 :UInt64;  # only in a ledger that has format 4 already
   endedWindow @12 :Int64;   # since format 5: EndedWindow, ledger/rules/key_state.hpp
   endedSpent @13 :UInt64;
+  paid @14 :List(PaidDay);  # since format 6
+}
+
+struct PaidDay {
+  day @0 :UInt32;        # since the epoch
+  isOpening @1 :UInt32;  # 1 for units of an opening bill
+  fromPlan @2 :Int64;
+  fromCredits @3 :Int64;
+  overage @4 :Int64;
+  usedAt @5 :Int64;  # as in UseRow
+  environment @6 :Text;
 }
 
 struct StatedLease {
@@ -581,6 +613,7 @@ struct Environment {
   name @0 :Text;
   tag @1 :Text;
   rateLimit @2 :RateLimit;
+  isFree @3 :UInt64;  # since format 6; 0 or 1
 }
 
 struct ScopeEntry {
@@ -846,6 +879,10 @@ struct CustomerBook {
   isClosed @6 :UInt32;  # 0 or 1
   terms @7 :StatementTerms;
   open @8 :List(Statement);
+  # Since format 6.
+  hasSplit @9 :UInt32;      # 0 or 1
+  isSuspended @10 :UInt32;  # 0 or 1
+  expiresAt @11 :Moment;
 }
 
 struct Statement {
@@ -858,6 +895,20 @@ struct Statement {
   isExtra @6 :UInt64;  # 0 or 1
   terms @7 :StatementTerms;
   lines @8 :List(StatementLine);
+  # Since format 6.
+  planSince @9 :Moment;  # when `terms` began; null if it isn't known how the units were paid
+  earlierPlans @10 :List(PlanSpan);
+  status @11 :UInt64;  # KeyStatus, ledger/rules/key_state.hpp
+}
+
+struct PlanSpan {
+  from @0 :Int64;
+  until @1 :Int64;
+  included @2 :Int64;  # -1 for none
+  cost @3 :Int64;
+  fromCredits @4 :Int64;
+  overage @5 :Int64;
+  plan @6 :Text;
 }
 
 struct StatementTerms {
@@ -870,4 +921,12 @@ struct StatementLine {
   cost @0 :Int64;
   adjustments @1 :Int64;
   environment @2 :Text;
+  # Since format 6: StatementLine, ledger/rules/statement_facts.hpp.
+  plan @3 :Text;
+  costCredits @4 :Int64;
+  costOverage @5 :Int64;
+  adjustedCredits @6 :Int64;
+  adjustedOverage @7 :Int64;
+  costMoved @8 :Int64;
+  adjustedMoved @9 :Int64;
 }

@@ -58,6 +58,8 @@ inline constexpr auto last_value<Details> = Details::reads;
 template <>
 inline constexpr auto last_value<EmptyScopes> = EmptyScopes::all;
 template <>
+inline constexpr auto last_value<KeyStatus> = KeyStatus::pending;
+template <>
 inline constexpr auto last_value<Locale> = Locale::es;
 template <>
 inline constexpr auto last_value<NoticeType> = NoticeType::unused;
@@ -212,11 +214,11 @@ bool map(auto io, schema::KeyScoped field, Of<KeyScoped> auto& fact) {
 
 bool map(auto io, schema::KeyChanged field, Of<KeyChanged> auto& fact) {
     auto& [key, changed, before, after, window, plan_quota_before, plan_quota_after, of_account,
-           effective_at] = fact;
+           effective_at, resting_debt] = fact;
     return io(field.changed(changed), field.before(before), field.after(after),
               field.window(window), field.plan_quota_before(plan_quota_before),
               field.plan_quota_after(plan_quota_after), field.of_account(of_account),
-              field.effective_at(effective_at)) &&
+              field.effective_at(effective_at), field.resting_debt(resting_debt)) &&
            changed <= all_settings;
 }
 
@@ -247,8 +249,8 @@ bool map(auto io, schema::KeyRevoked, Of<KeyRevoked> auto& fact) {
 }
 
 bool map(auto io, schema::KeyCredited field, Of<KeyCredited> auto& fact) {
-    auto& [key, units, withdrawn] = fact;
-    return io(field.units(units), field.withdrawn(withdrawn));
+    auto& [key, units, withdrawn, spent] = fact;
+    return io(field.units(units), field.withdrawn(withdrawn), field.spent(spent));
 }
 
 // Plans.
@@ -308,8 +310,9 @@ bool map(auto io, schema::ResourceScopes field, Of<ResourceScopes> auto& limit) 
 }
 
 bool map(auto io, schema::Environment field, Of<Environment> auto& environment) {
-    auto& [name, tag, rate_limit] = environment;
-    return io(field.name(name), field.tag(tag), field.rate_limit(rate_limit));
+    auto& [name, tag, rate_limit, is_free] = environment;
+    return io(field.name(name), field.tag(tag), field.rate_limit(rate_limit),
+              field.is_free(is_free));
 }
 
 bool map(auto io, schema::ScopeEntry field, Of<ScopeEntry> auto& scope) {
@@ -345,12 +348,14 @@ bool map(auto io, schema::KeysUsed field, Of<KeysUsed> auto& fact) {
 bool map(auto io, schema::UseRow field, Of<UseRow> auto& row) {
     auto& [key, secret_version, outcome, scope, resource, address, count, spent, cost, first, last,
            total, prev_seq, window, balance, refunded, recredited, overdrawn, charged, beyond_limit,
-           excess, unrestored, billed, derived] = row;
+           excess, unrestored, billed, derived, used_at, credits_spent, debt_refunded] = row;
     auto& [remaining, credits] = balance;
     // Packed rows have only numbers and texts, so this is no struct of its own.
     bool is_billed = billed.has_value();
-    BilledUse bill = billed.value_or(BilledUse{});
-    auto& [environment, checks, units, refund, late_refund] = bill;
+    BilledUse bill =
+        billed.value_or(BilledUse{.from_credits = credits_spent, .overage = debt_refunded});
+    auto& [environment, checks, units, refund, late_refund, has_split, from_credits, overage,
+           refunded_to] = bill;
     return io(field.key(key.uuid), field.secret_version(secret_version), field.count(count),
               field.first(first), field.last(last), field.total(total), field.prev_seq(prev_seq),
               field.outcome(outcome), field.spent(spent), field.cost(cost), field.scope(scope),
@@ -360,7 +365,11 @@ bool map(auto io, schema::UseRow field, Of<UseRow> auto& row) {
               field.beyond_limit(beyond_limit), field.excess(excess), field.unrestored(unrestored),
               field.billed(is_billed), field.billed_checks(checks), field.billed_units(units),
               field.billed_refund(refund), field.billed_late_refund(late_refund),
-              field.environment(environment), field.derived(derived)) &&
+              field.environment(environment), field.derived(derived), field.has_split(has_split),
+              field.from_credits(from_credits), field.overage(overage), field.used_at(used_at),
+              field.refunded_to(refunded_to)) &&
+           derive(credits_spent, is_billed ? 0 : std::exchange(from_credits, 0)) &&
+           derive(debt_refunded, is_billed ? 0 : std::exchange(overage, 0)) &&
            (is_billed ? derive(billed, bill) : bill == BilledUse{} && derive(billed, {}));
 }
 
@@ -382,6 +391,13 @@ bool map(auto io, schema::QuotaReturned field, Of<QuotaReturned> auto& fact) {
     auto& [node, boot, number] = holder;
     return io(field.of_key(of_key.uuid), field.node(node), field.boot(boot), field.number(number),
               field.units(units), field.spent(spent));
+}
+
+bool map(auto io, schema::QuotaRecounted field, Of<QuotaRecounted> auto& fact) {
+    auto& [of_key, window, spent, credits, debt, credits_spent, new_windows] = fact;
+    return io(field.of_key(of_key.uuid), field.window(window), field.spent(spent),
+              field.credits(credits), field.debt(debt), field.credits_spent(credits_spent),
+              field.new_windows(new_windows));
 }
 
 // The ledger and its nodes.
@@ -456,7 +472,7 @@ bool map(auto io, schema::UsageSummarized field, Of<UsageSummarized> auto& fact)
 }
 
 bool map(auto io, schema::StatedUse field, Of<StatedUse> auto& row) {
-    auto& [key, use, leases, secrets, days] = row;
+    auto& [key, use, leases, secrets, days, paid] = row;
     auto& [total, last_used_at, last_seq, quota_spent, quota_window, credits, beyond_limit, ended] =
         use;
     auto& [ended_window, ended_spent] = ended;
@@ -464,7 +480,17 @@ bool map(auto io, schema::StatedUse field, Of<StatedUse> auto& row) {
               field.quota_spent(quota_spent), field.quota_window(quota_window),
               field.last_used_at(last_used_at), field.leases(leases), field.secrets(secrets),
               field.days(days), field.credits(credits), field.beyond_limit(beyond_limit),
-              field.ended_window(ended_window), field.ended_spent(ended_spent));
+              field.ended_window(ended_window), field.ended_spent(ended_spent), field.paid(paid));
+}
+
+bool map(auto io, schema::PaidDay field, Of<PaidDay> auto& paid) {
+    auto& [day, units] = paid;
+    auto& [environment, used_at, is_opening, from_plan, from_credits, overage] = units;
+    auto days = static_cast<std::uint32_t>(day.time_since_epoch() / std::chrono::days(1));
+    return io(field.day(days), field.is_opening(is_opening), field.from_plan(from_plan),
+              field.from_credits(from_credits), field.overage(overage), field.used_at(used_at),
+              field.environment(environment)) &&
+           derive(day, Timestamp(std::chrono::days(days)));
 }
 
 bool map(auto io, schema::StatedLease field, Of<QuotaLease> auto& lease) {
@@ -699,19 +725,29 @@ bool map(auto io, schema::FinalStatement field, Of<FinalStatement> auto& one) {
 
 bool map(auto io, schema::CustomerBook field, Of<CustomerBook> auto& book) {
     auto& [customer, final_until, final_as_of, terms, open] = book;
-    auto& [unit, anchor, is_closed, stated] = terms;
+    auto& [unit, anchor, is_closed, stated, has_split, is_suspended, expires_at] = terms;
     return io(field.customer(customer.uuid), field.final_until(final_until),
               field.final_as_of(final_as_of), field.unit(unit), field.anchor(anchor),
-              field.is_closed(is_closed), field.terms(stated), field.open(open)) &&
+              field.is_closed(is_closed), field.terms(stated), field.open(open),
+              field.has_split(has_split), field.is_suspended(is_suspended),
+              field.expires_at(expires_at)) &&
            unit != CalendarUnit::none;
 }
 
 bool map(auto io, schema::Statement field, Of<Statement> auto& statement) {
-    auto& [from, until, is_extra, terms, sums] = statement;
+    auto& [from, until, is_extra, terms, sums, plan_since, earlier_plans, status] = statement;
     auto& [allowed, credits, refunded, excess, lines] = sums;
     return io(field.from(from), field.until(until), field.allowed(allowed), field.credits(credits),
               field.refunded(refunded), field.excess(excess), field.is_extra(is_extra),
-              field.terms(terms), field.lines(lines));
+              field.terms(terms), field.lines(lines), field.plan_since(plan_since),
+              field.earlier_plans(earlier_plans), field.status(status));
+}
+
+bool map(auto io, schema::PlanSpan field, Of<PlanSpan> auto& span) {
+    auto& [plan, from, until, included, units] = span;
+    auto& [cost, from_credits, overage] = units;
+    return io(field.from(from), field.until(until), field.included(included), field.cost(cost),
+              field.from_credits(from_credits), field.overage(overage), field.plan(plan));
 }
 
 bool map(auto io, schema::StatementTerms field, Of<StatementTerms> auto& terms) {
@@ -720,8 +756,12 @@ bool map(auto io, schema::StatementTerms field, Of<StatementTerms> auto& terms) 
 }
 
 bool map(auto io, schema::StatementLine field, Of<StatementLine> auto& line) {
-    auto& [environment, cost, adjustments] = line;
-    return io(field.cost(cost), field.adjustments(adjustments), field.environment(environment));
+    auto& [environment, cost, adjustments, plan, cost_credits, cost_overage, adjusted_credits,
+           adjusted_overage, cost_moved, adjusted_moved] = line;
+    return io(field.cost(cost), field.adjustments(adjustments), field.environment(environment),
+              field.plan(plan), field.cost_credits(cost_credits), field.cost_overage(cost_overage),
+              field.adjusted_credits(adjusted_credits), field.adjusted_overage(adjusted_overage),
+              field.cost_moved(cost_moved), field.adjusted_moved(adjusted_moved));
 }
 
 // Light edges.

@@ -53,9 +53,13 @@ enum class UseField : std::uint8_t {
     billed_units,
     billed_refund,
     billed_late_refund,
-    derived
+    derived,
+    has_split,
+    from_credits,
+    overage,
+    used_at
 };
-inline constexpr std::size_t use_fields = 25, use_row_texts = schema::UseRow::shape.pointers;
+inline constexpr std::size_t use_fields = 29, use_row_texts = schema::UseRow::shape.pointers;
 static_assert(1 + use_fields + use_row_texts == schema::UseRow::field_count,
               "each number of UseRow except its key needs a column");
 
@@ -83,7 +87,9 @@ inline constexpr std::array<UseFieldPlace, use_fields> use_field_places{
     schema::UseRow::unrestored,     schema::UseRow::billed,
     schema::UseRow::billed_checks,  schema::UseRow::billed_units,
     schema::UseRow::billed_refund,  schema::UseRow::billed_late_refund,
-    schema::UseRow::derived};
+    schema::UseRow::derived,        schema::UseRow::has_split,
+    schema::UseRow::from_credits,   schema::UseRow::overage,
+    schema::UseRow::used_at};
 inline constexpr std::size_t use_row_words_max = schema::UseRow::shape.numbers, use_key_words = 2;
 static_assert(schema::UseRow::key.word == 0);
 

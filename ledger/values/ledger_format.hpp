@@ -25,7 +25,9 @@
 //           `defaultPlan` and `requireCustomer` of a workspace; `customerSince` and `closedAt`
 //           RequestAnswered, and `derived` of a usage row
 //   6       `tokenFrom` of a workspace; `laterFormat` of FormatRaised
-//           `checks` of an event's idempotency data
+//           `checks` of an event's idempotency data; `free` of an environment
+//           QuotaRecounted; how units were paid, in usage rows, summaries and statements
+//           `restingDebt` of KeyChanged; `spent` of KeyCredited
 //
 // A program that meets an event that it does not know can't go on. So while the nodes of a cluster
 // are upgraded one after the other, nothing of a newer format is written until all of them read it
@@ -58,8 +60,11 @@ inline constexpr std::uint32_t customer_terms_format = 5;
 inline constexpr std::uint32_t overdrafts_format = 5, stale_for_format = 5;
 inline constexpr std::uint32_t membership_format = 5, derived_uses_format = 5;
 inline constexpr std::uint32_t token_from_format = 6, shared_checks_format = 6;
+inline constexpr std::uint32_t split_format = 6, free_environments_format = 6;
 // Nodes that read this format know checks that take no rate limit.
 inline constexpr std::uint32_t further_checks_format = 6;
+// They also hand out places in a key's second rate window.
+inline constexpr std::uint32_t burst_draws_format = 6;
 
 // Each node says up to which format it reads whenever it starts, behind its version in
 // LedgerStarted: "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". It

@@ -1,6 +1,7 @@
 #include "projections/export/event_json.hpp"
 
 #include "ledger/rules/overloaded.hpp"
+#include "ledger/rules/traded_units.hpp"
 #include "ledger/stored/personal.hpp"
 #include "ledger/values/derived_token.hpp"
 #include "ledger/values/old_hash.hpp"
@@ -117,6 +118,7 @@ private:
         }
         if (changed.window != 0) writer_.field("windowEnd", Timestamp(Duration(changed.window)));
         if (changed.effective_at) writer_.field("effectiveAt", *changed.effective_at);
+        if (changed.resting_debt > 0) writer_.field("restingDebt", changed.resting_debt);
         if (changed.of_account) writer_.field("ofAccount", true);
     }
 
@@ -249,6 +251,16 @@ private:
         writer_.field("units", returned.units).field("spent", returned.spent);
     }
 
+    void members(const QuotaRecounted& recounted) {
+        writer_.field("keyId", to_text(recounted.of_key))
+            .field("spent", recounted.spent)
+            .field("credits", recounted.credits)
+            .field("debt", recounted.debt)
+            .field("creditsSpent", recounted.credits_spent)
+            .field("window", recounted.window);
+        if (recounted.new_windows) writer_.field("newWindows", true);
+    }
+
     void members(const RetentionSet& set) {
         write_kept(writer_.key("details"), set.uses);
         write_kept(writer_.key("reads"), set.reads);
@@ -279,7 +291,44 @@ private:
             if (use.excess > 0) writer_.field("excess", use.excess);
             writer_.end_object();
         }
-        writer_.end_array().end_object();
+        writer_.end_array();
+        if (!row.paid.empty()) write_paid_days(row.paid);
+        writer_.end_object();
+    }
+
+    // It adds nothing to the customer's sums.
+    void write_trade(const PaidUnits& units) {
+        write_split(0, 0, 0);
+        writer_.key("traded").begin_object();
+        write_split(units.from_plan, units.from_credits, units.overage);
+        writer_.end_object();
+    }
+
+    void write_paid_days(const std::vector<PaidDay>& days) {
+        writer_.key("paid").begin_array();
+        for (const auto& [day, units] : days) {
+            writer_.begin_object().field("day", day);
+            write_text_or_null(writer_.key("environment"), units.environment);
+            write_split(units.from_plan, units.from_credits, units.overage);
+            if (units.is_change()) writer_.field("usedAt", units.used_at);
+            if (units.is_opening) writer_.field("opening", true);
+            writer_.end_object();
+        }
+        writer_.end_array();
+    }
+
+    void write_split(std::int64_t from_plan, std::int64_t from_credits, std::int64_t overage) {
+        writer_.field("fromPlan", from_plan)
+            .field("fromCredits", from_credits)
+            .field("overage", overage);
+    }
+
+    void write_split(const BilledUse& bill) {
+        // Unsigned, so that the numbers of a forged event can't overflow.
+        const std::uint64_t from_plan = bill.units - bill.refunded - bill.refunded_late -
+                                        static_cast<std::uint64_t>(bill.from_credits) -
+                                        static_cast<std::uint64_t>(bill.overage);
+        write_split(static_cast<std::int64_t>(from_plan), bill.from_credits, bill.overage);
     }
 
     void members(const DetailsRemoved& removed) {
@@ -391,14 +440,26 @@ private:
         if (row.refunded > 0)
             writer_.field("refunded", row.refunded).field("recredited", row.recredited);
         if (row.unrestored > 0) writer_.field("unrestored", row.unrestored);
+        if (row.credits_spent != 0) writer_.field("creditsSpent", row.credits_spent);
+        if (row.debt_refunded != 0) writer_.field("debtRefunded", row.debt_refunded);
+        if (row.is_of_removed_day())
+            writer_.field("reportedAt", row.used_at);
+        else if (row.used_at != Timestamp{})
+            writer_.field("usedAt", row.used_at);
         if (const auto& billed = row.billed) {
             writer_.key("billed").begin_object();
-            write_text_or_null(writer_.key("environment"), billed->environment);
+            write_text_or_null(writer_.key("environment"), billed->named_environment());
+            if (!billed->refunded_to.empty())
+                write_text_or_null(writer_.key("unitsEnvironment"), billed->environment);
             writer_.field("allowed", billed->checks)
                 .field("units", billed->units)
                 .field("refunded", billed->refunded)
-                .field("refundedLate", billed->refunded_late)
-                .end_object();
+                .field("refundedLate", billed->refunded_late);
+            if (is_trade(*billed))
+                write_trade(traded_units(row));
+            else if (billed->has_split)
+                write_split(*billed);
+            writer_.end_object();
         }
         writer_.end_object();
     }

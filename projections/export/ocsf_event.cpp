@@ -105,7 +105,7 @@ Activity activity_of(const EventBody& body) {
                            NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
                            EventsArchived, ErasureFinished, WebhookSet, NoticeRaised,
                            DeliveriesStated, EdgeGroupSet, EdgeStarted, EdgeStopped, UsageReported,
-                           FeedSealed, EventRemoved> auto&) { return log_stated; },
+                           FeedSealed, QuotaRecounted, EventRemoved> auto&) { return log_stated; },
         },
         body);
 }

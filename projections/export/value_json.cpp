@@ -12,6 +12,7 @@ void write_environments(JsonWriter& writer, const std::vector<Environment>& envi
         writer.begin_object();
         writer.field("name", environment.name).field("tag", environment.tag).key("rateLimit");
         write_rate_limit(writer, environment.rate_limit);
+        if (environment.is_free) writer.field("free", true);
         writer.end_object();
     }
     writer.end_array();

@@ -4,6 +4,7 @@
 #include "ledger/policy/token_bounds.hpp"
 #include "ledger/rules/account_standing.hpp"
 #include "ledger/rules/key_scopes.hpp"
+#include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/quota.hpp"
 
@@ -150,7 +151,7 @@ public:
             explanation_.rules.push_back({outcome, RuleResult::not_asked, {}, {}});
         }
         KeyState key = past_.state;
-        if (account_) AccountStanding::of(&account_->state).impose_on(key);
+        terms().standing().impose_on(key);
         const JudgeCase asked{key, secret_, workspace_, question_, at_};
         KeyState narrowed = key;
         const Outcome conflict =
@@ -183,6 +184,10 @@ public:
     }
 
 private:
+    KeyTerms terms() const {
+        return {past_.state, workspace_, account_ ? &account_->state : nullptr};
+    }
+
     void add(ExplainedRule rule) {
         if (explanation_.code != Outcome::valid) rule.result = RuleResult::not_reached;
         if (rule.result == RuleResult::failed) explanation_.code = rule.rule;
@@ -203,7 +208,7 @@ private:
             const RuleResult result = asked ? RuleResult::passed : RuleResult::not_asked;
             return ExplainedRule{rule, result, std::move(detail), seq};
         };
-        const auto standing = AccountStanding::of(account_ ? &account_->state : nullptr);
+        const AccountStanding standing = terms().standing();
         const auto by_account = [&](const std::optional<Timestamp>& time, std::uint64_t seq) {
             ExplainedRule cited = made(true, time_text(time), seq);
             cited.account = key.settings.account;
@@ -281,10 +286,10 @@ private:
 
     ExplainedRule rate() const {
         const KeyState& key = past_.state;
-        const KeyState* account = account_ ? &account_->state : nullptr;
-        const RateLimit* limit = effective_rate_limit(key, workspace_, account);
+        const KeyTerms held = terms();
+        const KeyState* account = held.account;
         // The account's rate limit is shown if the key has none.
-        if (!limit && account) limit = effective_rate_limit(*account, workspace_);
+        const RateLimit* limit = held.rate ? held.rate : held.account_rate;
         if (!limit) return {Outcome::rate_limited, RuleResult::passed, {}, {}};
         const auto is = [&](const std::optional<RateLimit>& one) { return one && &*one == limit; };
         ExplainedRule rule{Outcome::rate_limited, RuleResult::not_asked, std::string(not_in_ledger),
@@ -298,12 +303,12 @@ private:
         return rule;
     }
 
-    ExplainedRule quota_of(const PastKey& key, std::uint64_t set_by) const {
-        const auto& limit = key.state.quota();
+    ExplainedRule quota_of(const PastKey& key, const QuotaLimit* limit,
+                           std::uint64_t set_by) const {
         if (!limit) return {Outcome::quota_exceeded, RuleResult::passed, {}, {}};
         ExplainedRule rule{Outcome::quota_exceeded, RuleResult::not_asked,
                            std::string(not_in_ledger), set_by};
-        rule.quota = limit;
+        rule.quota = *limit;
         if (!key.state.settings.quota) rule.plan = key.state.settings.plan;
         if (!key.has_all_uses) return rule;
         const std::int64_t left = quota_remaining(*limit, key.use, at_);
@@ -314,13 +319,14 @@ private:
 
     // The account's quota is shown if it alone denies, or if the key has none.
     ExplainedRule quota() const {
-        ExplainedRule own = quota_of(past_, origins_.quota);
-        if (!account_ || !account_->state.quota()) return own;
-        ExplainedRule shared = quota_of(*account_, origins_.account_quota);
+        const KeyTerms held = terms();
+        ExplainedRule own = quota_of(past_, held.quota, origins_.quota);
+        if (!held.account_quota) return own;
+        ExplainedRule shared = quota_of(*account_, held.account_quota, origins_.account_quota);
         own.limit = Limit::quota;
         shared.limit = Limit::account_quota;
         const bool denies = shared.result == RuleResult::failed && own.result != RuleResult::failed;
-        return denies || !past_.state.quota() ? shared : own;
+        return denies || !held.quota ? shared : own;
     }
 
     PastKey past_;

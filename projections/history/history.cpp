@@ -49,6 +49,8 @@ void go_on(PastKey& past, const PastEvent& read) {
         return evolve(past.use, *leased);
     if (const auto* returned = std::get_if<QuotaReturned>(&event.body))
         return evolve(past.use, *returned);
+    if (const auto* recounted = std::get_if<QuotaRecounted>(&event.body))
+        return evolve(past.use, *recounted);
     evolve(past.use, past.state, event);
     evolve(past.state, event, read.leaf);
 }
@@ -102,6 +104,23 @@ void merge_at(std::vector<std::uint64_t>& seqs, std::size_t middle) {
     seqs.erase(std::unique(seqs.begin(), seqs.end()), seqs.end());
 }
 
+// The key's last `limit` events before `end`, ascending. A busy key can fill the whole tail.
+std::vector<std::uint64_t> last_uses_in_tail(const UseTail& tail, const KeyId& key,
+                                             std::uint64_t end, std::size_t limit) {
+    std::vector<std::uint64_t> seqs;
+    for (UseTail::Blocks blocks = tail.blocks(end); !blocks.empty(); blocks.pop_back()) {
+        const auto& [uses, keys] = *blocks.back();
+        if (!keys.may_hold(key)) continue;
+        for (auto use = uses.rbegin(); use != uses.rend() && seqs.size() < limit; ++use) {
+            if (use->key != key || use->seq >= end) continue;
+            end = use->seq;
+            seqs.push_back(end);
+        }
+    }
+    std::ranges::reverse(seqs);
+    return seqs;
+}
+
 struct ShortHistory {
     std::vector<std::uint64_t> uses;  // and leases, ascending
     bool has_summaries = false;
@@ -146,20 +165,6 @@ std::string usage_rows_from(const KeyId& key, BucketWidth width, Timestamp time)
                          std::chrono::ceil<std::chrono::seconds>(std::max(time, Timestamp{})));
 }
 
-// All buckets of that width which begin in [since, until).
-std::map<Timestamp, UsageCounts> all_buckets(const EventLog& log, const KeyId& key,
-                                             BucketWidth width, Timestamp since, Timestamp until) {
-    std::map<Timestamp, UsageCounts> found;
-    log.rows(Family::usage, usage_rows_from(key, width, since), usage_rows_from(key, width, until),
-             [&](std::string_view row_key, std::string_view value) {
-                 const auto parsed = parse_usage_row_key(row_key);
-                 const auto counts = decode_usage_counts(value);
-                 if (parsed && counts) found.emplace(parsed->start, *counts);
-                 return true;
-             });
-    return found;
-}
-
 // The newest day that a summary has stated of the key.
 std::optional<Timestamp> newest_stated_day(const EventLog& log, const KeyId& key) {
     std::optional<Timestamp> day;
@@ -178,6 +183,19 @@ std::uint64_t what_is_left(std::uint64_t all, std::uint64_t stated) {
 
 }  // namespace
 
+std::map<Timestamp, UsageCounts> all_buckets(const EventLog& log, const KeyId& key,
+                                             BucketWidth width, Timestamp since, Timestamp until) {
+    std::map<Timestamp, UsageCounts> found;
+    log.rows(Family::usage, usage_rows_from(key, width, since), usage_rows_from(key, width, until),
+             [&](std::string_view row_key, std::string_view value) {
+                 const auto parsed = parse_usage_row_key(row_key);
+                 const auto counts = decode_usage_counts(value);
+                 if (parsed && counts) found.emplace(parsed->start, *counts);
+                 return true;
+             });
+    return found;
+}
+
 std::optional<PastEvent> History::event(std::uint64_t seq) const {
     const std::optional<StoredEvent> stored = log_.read(seq);
     if (!stored) return {};
@@ -187,10 +205,9 @@ std::optional<PastEvent> History::event(std::uint64_t seq) const {
 }
 
 std::vector<RecordedUse> History::with_tail(std::span<const KeyId> keys,
-                                            const std::function<void()>& read_rows,
-                                            std::uint64_t until) const {
+                                            const std::function<void()>& read_rows) const {
     for (;;) {
-        const UseTail::Blocks blocks = tail_.blocks(until);
+        const UseTail::Blocks blocks = tail_.blocks();
         const std::uint64_t end = use_rows_end(log_);
         read_rows();
         if (use_rows_end(log_) == end) return uses_of(keys, blocks, end);
@@ -310,7 +327,8 @@ std::optional<History::PastSummary> History::summary_at(const KeyId& key, std::u
 
 // Each change of a quota looks at what was spent: then its uses are told in between, in the log's
 // order. Else the newest ones say all. What was before a summary, that says.
-std::optional<PastKey> History::key_at(const KeyId& key, std::uint64_t seq) const {
+std::optional<PastKey> History::key_at(const KeyId& key, std::uint64_t seq,
+                                       std::size_t uses_max) const {
     std::vector<std::uint64_t> seqs = life_cycle(key, seq);
     bool had_quota = false;
     std::optional<PastKey> past = told(seqs, seq, had_quota);
@@ -322,8 +340,8 @@ std::optional<PastKey> History::key_at(const KeyId& key, std::uint64_t seq) cons
     const std::optional<PastSummary> summary = summary_at(key, seq);
     past->has_all_uses = seq >= removed_uses(log_).until;
     if (!past->has_all_uses && summary) past->uses_as_of = summary->time;
-    std::vector<std::uint64_t> uses = newest_rows(key, after(seq), uses_read_max, uses_and_leases);
-    const bool is_cut = uses.size() >= uses_read_max && (!summary || uses.front() > summary->seq);
+    std::vector<std::uint64_t> uses = newest_rows(key, after(seq), uses_max, uses_and_leases);
+    const bool is_cut = uses.size() >= uses_max && (!summary || uses.front() > summary->seq);
     if (summary) {
         std::erase_if(uses, [&](std::uint64_t use) { return use <= summary->seq; });
         uses.insert(uses.begin(), summary->seq);
@@ -337,7 +355,7 @@ std::optional<PastKey> History::key_at(const KeyId& key, std::uint64_t seq) cons
     whole->uses_as_of = past->uses_as_of;
     whole->has_exact_quota = !is_cut;
     const std::uint64_t end = end_of_quota_change(*this, whole->state, seq);
-    if (const auto recounted = end > seq ? key_at(key, end) : std::nullopt) {
+    if (const auto recounted = end > seq ? key_at(key, end, uses_max) : std::nullopt) {
         const KeyUse before = std::exchange(whole->use, recounted->use);
         whole->use.total = before.total;
         whole->use.last_seq = before.last_seq;
@@ -396,34 +414,26 @@ bool History::tell_last_use(PastKey& past, std::span<const std::uint64_t> seqs,
 
 std::vector<std::uint64_t> History::newest_rows(const KeyId& key, std::uint64_t end,
                                                 std::size_t limit, std::string_view kinds) const {
-    std::vector<std::uint64_t> found;
-    const std::uint64_t uses_from = removed_uses(log_).until;
-    const auto read_rows = [&] {
-        found.clear();
-        log_.rows_backward(Family::history, history_row_key(key, 0),
-                           history_row_key(key, std::min(end, use_lists_begin)),
-                           [&](std::string_view row_key, std::string_view kind) {
-                               if (kinds.find(kind) == kinds.npos) return true;
-                               const std::uint64_t seq =
-                                   load_u64(row_key.substr(row_key.size() - u64_bytes));
-                               if (kind != "L" && seq < uses_from) return true;
-                               found.push_back(seq);
-                               return found.size() < limit;
-                           });
-        std::ranges::reverse(found);
-        const std::size_t single = found.size();
-        std::vector<std::uint64_t> listed = last_listed_uses(log_, key, end, limit);
-        std::erase_if(listed, [&](std::uint64_t seq) { return seq < uses_from; });
-        found.insert(found.end(), listed.begin(), listed.end());
-        merge_at(found, single);
-    };
-    const std::vector<RecordedUse> newest = with_tail({&key, 1}, read_rows, end);
-    const std::size_t in_rows = found.size();
-    for (const RecordedUse& use : newest) {
-        if (use.seq >= uses_from && use.seq < end) found.push_back(use.seq);
+    // Taken first, so that a use that moves to the rows meanwhile is seen at least once.
+    std::vector<std::uint64_t> found = last_uses_in_tail(tail_, key, end, limit);
+    if (found.size() < limit) {
+        const std::vector<std::uint64_t> listed = last_listed_uses(log_, key, end, limit);
+        found.insert(found.begin(), listed.begin(), listed.end());
+        merge_at(found, listed.size());
     }
-    // Leases have their rows at once, so that some are newer than the tail's first.
-    merge_at(found, in_rows);
+    const std::uint64_t uses_from = removed_uses(log_).until;
+    std::erase_if(found, [&](std::uint64_t seq) { return seq < uses_from; });
+    const std::size_t uses = found.size();
+    const auto take = [&](std::string_view row_key, std::string_view kind) {
+        if (kinds.find(kind) == kinds.npos) return true;
+        const std::uint64_t seq = load_u64(row_key.substr(row_key.size() - u64_bytes));
+        if (kind == "L" || seq >= uses_from) found.push_back(seq);
+        return found.size() - uses < limit;
+    };
+    log_.rows_backward(Family::history, history_row_key(key, 0),
+                       history_row_key(key, std::min(end, use_lists_begin)), take);
+    std::reverse(found.begin() + static_cast<std::ptrdiff_t>(uses), found.end());
+    merge_at(found, uses);
     if (found.size() > limit)
         found.erase(found.begin(), found.end() - static_cast<std::ptrdiff_t>(limit));
     return found;
@@ -544,9 +554,12 @@ void History::add_usage(std::map<Timestamp, UsageCounts>& sums, std::span<const 
     });
     for (const RecordedUse& use : newest) {
         const Timestamp start = bucket_start(use.last, width);
-        if (start >= counted_from && start < until) add(found[start], use);
+        if (start >= counted_from && start < until) add(found[start], use, width);
     }
-    for (const auto& [start, counts] : found) sums[start].add(counts);
+    for (auto& [start, counts] : found) {
+        counts.paid.clear();  // it depends on the width, and callers compare sums across widths
+        sums[start].add(counts);
+    }
 }
 
 std::map<KeyId, UsageCounts> History::usage_of(std::span<const KeyId> keys, Timestamp since,
@@ -569,34 +582,41 @@ std::map<KeyId, UsageCounts> History::usage_of(std::span<const KeyId> keys, Time
     });
     for (const RecordedUse& use : newest) {
         const Timestamp start = bucket_start(use.last, width);
-        if (start >= since && start < until) add(sums.at(use.key), use);
+        if (start >= since && start < until) add(sums.at(use.key), use, width);
     }
     return sums;
 }
 
-std::vector<DayOfUse> History::unstated_days(const KeyId& key, Timestamp until, std::size_t limit,
-                                             std::span<const RecordedUse> newest,
-                                             Duration lateness) const {
+StatedUse History::unstated_days(const KeyId& key, Timestamp until, std::size_t limit,
+                                 std::span<const RecordedUse> newest, Duration lateness) const {
     Timestamp since = removed_uses(log_).before;
     if (const auto stated = newest_stated_day(log_, key))
         since = std::max(since, *stated - lateness);
     auto days = all_buckets(log_, key, BucketWidth::day, since, until);
     for (const RecordedUse& use : newest) {
         const Timestamp day = bucket_start(use.last, BucketWidth::day);
-        if (day >= since && day < until) add(days[day], use);
+        if (day >= since && day < until) add(days[day], use, BucketWidth::day);
     }
     const auto stated = all_buckets(log_, key, BucketWidth::stated_day, since, until);
-    std::vector<DayOfUse> unstated;
+    StatedUse row;
+    std::vector<DayOfUse>& unstated = row.days;
+    const auto is_full = [&] { return unstated.size() + 2 * row.paid.size() >= limit; };
     for (const auto& [day, counts] : days) {
         const auto found = stated.find(day);
         const UsageCounts before = found == stated.end() ? UsageCounts() : found->second;
+        UsageCounts rest = counts;
+        rest.add(before, -1);
+        for (const PaidUnits& line : rest.paid) {
+            if (is_full()) return row;
+            row.paid.push_back({day, line});
+        }
         std::uint64_t cost = what_is_left(counts.cost, before.cost);
         std::uint64_t refunded = what_is_left(counts.refunded, before.refunded);
         std::uint64_t excess = what_is_left(counts.excess, before.excess);
         for (std::size_t i = 0; i < counts.by_outcome.size(); ++i) {
             const std::uint64_t count = what_is_left(counts.by_outcome[i], before.by_outcome[i]);
             if (count == 0) continue;
-            if (unstated.size() == limit) return unstated;
+            if (is_full()) return row;
             unstated.push_back({.day = day,
                                 .outcome = static_cast<Outcome>(i),
                                 .count = count,
@@ -606,10 +626,10 @@ std::vector<DayOfUse> History::unstated_days(const KeyId& key, Timestamp until, 
         }
         // Charges, and the rows of an account, have a cost but no checks.
         if (cost == 0 && refunded == 0) continue;
-        if (unstated.size() == limit) return unstated;
+        if (is_full()) return row;
         unstated.push_back({.day = day, .cost = cost, .refunded = refunded, .excess = excess});
     }
-    return unstated;
+    return row;
 }
 
 }}  // namespace keyledger::projections

@@ -49,6 +49,10 @@ enum class KeyEvents : std::uint8_t {
     with_leases  // those, and the leases of its quota
 };
 
+// The stored buckets of that width which begin in [since, until), without the newest uses.
+std::map<Timestamp, UsageCounts> all_buckets(const EventLog& log, const KeyId& key,
+                                             BucketWidth width, Timestamp since, Timestamp until);
+
 // Any thread. Reads the disk, or its cache.
 class History {
 public:
@@ -73,9 +77,10 @@ public:
                                                  std::size_t limit, KeyEvents which) const;
 
     // The key after the event `seq`; nothing if it did not exist then. Of its use events the newest
-    // `uses_read_max` are read at most: when it was last used is unknown if none of them was valid,
+    // `uses_max` are read at most: when it was last used is unknown if none of them was valid,
     // and of its quota no more is known to be spent than they spent.
-    std::optional<PastKey> key_at(const KeyId& key, std::uint64_t seq) const;
+    std::optional<PastKey> key_at(const KeyId& key, std::uint64_t seq,
+                                  std::size_t uses_max = uses_read_max) const;
     // The same for a key from the tables, which reads less if the key was never changed.
     // `uses_from` is removed_uses().until, which a list reads once for several keys.
     std::optional<PastKey> rewind_key(const KeyState& key, std::uint64_t seq,
@@ -118,9 +123,9 @@ public:
 
     // What no summary has stated of the key's uses on days before `until`, at most `limit` rows.
     // `newest` are its uses that have no rows yet. No use was recorded more than `lateness` late.
-    std::vector<DayOfUse> unstated_days(const KeyId& key, Timestamp until, std::size_t limit,
-                                        std::span<const RecordedUse> newest,
-                                        Duration lateness) const;
+    // It fills only `days` and `paid`, whose entries count twice.
+    StatedUse unstated_days(const KeyId& key, Timestamp until, std::size_t limit,
+                            std::span<const RecordedUse> newest, Duration lateness) const;
 
     // What the checks of each of `keys` came to, in buckets of a minute that begin in [since,
     // until). The newest uses, which are in no order, are looked at once for all of them.
@@ -153,10 +158,8 @@ private:
                        const std::optional<PastSummary>& summary) const;
     // Calls `read_rows`, which reads the rows of these keys, and returns their uses that were not
     // among them, oldest first. Calls it again where rows were written in between.
-    // Uses from the event `until` on may be left out.
     std::vector<RecordedUse> with_tail(std::span<const KeyId> keys,
-                                       const std::function<void()>& read_rows,
-                                       std::uint64_t until = UINT64_MAX) const;
+                                       const std::function<void()>& read_rows) const;
 
     const EventLog& log_;
     const UseTail& tail_;

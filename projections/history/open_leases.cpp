@@ -91,6 +91,11 @@ void OpenLeaseSearch::read_leases() {
         if (const auto* leased = std::get_if<QuotaLeased>(&event.body))
             take(*leased, event.envelope);
         if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) take(*returned);
+        if (const auto* recounted = std::get_if<QuotaRecounted>(&event.body)) {
+            // Counts that a plan's event has left without a window move into this one.
+            if (counts_.quota_window != 0 && recounted->window != window()) leases_.clear();
+            evolve(counts_, *recounted);
+        }
         next_ = seq + 1;
     }
     if (!seqs.empty()) return;

@@ -1,6 +1,7 @@
 #include "projections/history/refusal_cause.hpp"
 
 #include "ledger/rules/judge.hpp"
+#include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/quota.hpp"
 #include "ledger/values/calendar.hpp"
 
@@ -119,7 +120,9 @@ private:
 
     // If units are left now, either they were added since, or the check cost more than that.
     void quota() {
-        if (cause_.by != Refuser::unknown) return;
+        const WorkspaceDocument workspace = workspace_at(applied_);
+        cause_.is_resolved = terms_under(cause_.now, workspace).is_free;
+        if (cause_.by != Refuser::unknown || cause_.is_resolved) return;
         const KeyStanding then = standing_then();
         const auto own = units_left(then, Refuser::key),
                    shared = units_left(then, Refuser::account);
@@ -141,27 +144,28 @@ private:
                          start_of_quota(payer->state, cause_.now.at) > cause_.last);
     }
 
-    static std::optional<RateLimit> rate_of(const KeyStanding& standing, Refuser whose,
-                                            const WorkspaceDocument& document) {
-        const PastKey* key = standing.of(whose);
-        if (!key) return {};
-        const KeyState* account = standing.account ? &standing.account->state : nullptr;
-        const RateLimit* limit = effective_rate_limit(key->state, document, account);
-        return limit ? std::optional(*limit) : std::nullopt;
+    static KeyTerms terms_under(const KeyStanding& standing, const WorkspaceDocument& document) {
+        return {standing.key.state, document,
+                standing.account ? &standing.account->state : nullptr};
     }
 
     void rate() {
-        const KeyStanding then = standing_then();
-        const WorkspaceDocument before = workspace_at(seq_);
-        const auto own = cause_.rate_limit = rate_of(then, Refuser::key, before);
-        const auto shared = cause_.account_rate_limit = rate_of(then, Refuser::account, before);
+        const KeyStanding standing = standing_then();
+        const WorkspaceDocument before = workspace_at(seq_), after = workspace_at(applied_);
+        const KeyTerms then = terms_under(standing, before), terms = terms_under(cause_.now, after);
+        const bool is_burst = then.burst && exceeded_of_two(*then.rate) == Refuser::account;
+        const RateLimit* own = is_burst ? then.burst : then.rate;
+        const RateLimit* shared = then.account_rate;
+        if (own) cause_.rate_limit = *own;
+        if (shared) cause_.account_rate_limit = *shared;
         if (own && shared)
             cause_.by = exceeded_of_two(*own);
         else if (own || shared)
             cause_.by = own ? Refuser::key : Refuser::account;
-        const auto& exceeded = cause_.by == Refuser::key ? own : shared;
+        const RateLimit* exceeded = cause_.by == Refuser::key ? own : shared;
         if (cause_.by == Refuser::unknown || !exceeded) return;
-        const auto now = rate_of(cause_.now, cause_.by, workspace_at(applied_));
+        const RateLimit* own_now = is_burst ? terms.burst : terms.rate;
+        const RateLimit* now = cause_.by == Refuser::key ? own_now : terms.account_rate;
         const auto speed = [](const RateLimit& limit) {
             return limit.limit / static_cast<double>(limit.window.count());
         };

@@ -19,8 +19,9 @@ SecretUseSearch::SecretUseSearch(const History& history, const SecretUses& known
       times_(key.state.secrets.size()) {
     const std::vector<Secret>& secrets = key.state.secrets;
     // All that is said of its only secret, unless History::key_at gave up before it found a use.
-    const bool is_told =
-        key.use.last_used_at || key.use.total <= History::uses_read_max || seq == no_end;
+    // An account has rows for its keys' checks, but no token whose use could be found in them.
+    const bool is_told = key.state.is_account() || key.use.last_used_at ||
+                         key.use.total <= History::uses_read_max || seq == no_end;
     if (secrets.size() == 1 && is_told) {
         times_.front() = key.use.last_used_at;
         return;

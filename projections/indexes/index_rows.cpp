@@ -55,6 +55,10 @@ void append_summary_rows(std::vector<Row>& rows, std::uint64_t seq,
             rows.push_back({Family::usage, usage_row_key(row.key, BucketWidth::stated_day, use.day),
                             encode(counts)});
         }
+        for (const auto& [day, units] : row.paid) {
+            rows.push_back({Family::usage, usage_row_key(row.key, BucketWidth::stated_day, day),
+                            encode(UsageCounts{.paid = {units}})});
+        }
     }
 }
 
@@ -133,8 +137,11 @@ void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyStat
     if (const auto* rule = std::get_if<RetentionSet>(&event.body)) rows.push_back(rule_row(*rule));
     if (const auto* removed = std::get_if<DetailsRemoved>(&event.body))
         if (removed->details == Details::uses) rows.push_back(removal_row(*removed));
-    if (const std::uint32_t format = format_of(event.body); format > quota_leases_format)
-        rows.push_back(stated_format(std::max(format, ledger_format)));
+    // Checks never move the format, and are too many to state it again.
+    if (const auto* uses = std::get_if<KeysUsed>(&event.body); !uses || uses->is_charge()) {
+        if (const std::uint32_t format = format_of(event.body); format > quota_leases_format)
+            rows.push_back(stated_format(std::max(format, ledger_format)));
+    }
     append_access_rows(rows, event, before);
     append_notice_rows(rows, event);
     append_review_rows(rows, event);

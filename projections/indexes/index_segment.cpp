@@ -61,7 +61,8 @@ EventClass class_of(const EventBody& body) {
 EventClass group_of(EventClass events) {
     static const EventClass checks = class_of(KeysUsed{});
     static const std::array leases{EventClass::leases, class_of(QuotaLeased{}),
-                                   class_of(QuotaReturned{}), class_of(UsageReported{})};
+                                   class_of(QuotaReturned{}), class_of(UsageReported{}),
+                                   class_of(QuotaRecounted{})};
     static const std::array reads{EventClass::reads,           class_of(HistoryRead{}),
                                   class_of(NoticeRaised{}),    class_of(DeliveriesStated{}),
                                   class_of(RequestAnswered{}), EventClass::refusals};

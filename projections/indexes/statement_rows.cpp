@@ -1,6 +1,8 @@
 #include "projections/indexes/statement_rows.hpp"
 
 #include "ledger/base/fields.hpp"
+#include "ledger/rules/node_formats.hpp"
+#include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
 #include <string>
@@ -16,14 +18,30 @@ void fields(auto& io, MaybeConst<StatementLine> auto& line) {
 }
 
 void fields(auto& io, MaybeConst<Statement> auto& statement) {
-    auto& [from, until, is_extra, terms, sums] = statement;
-    auto& [allowed, credits, refunded, excess, lines] = sums;
-    io(from, until, is_extra, terms, allowed, credits, refunded, excess, lines);
-    io.require(from < until);
+    auto& [allowed, credits, refunded, excess, lines] = statement.sums;
+    io(statement.from, statement.until, statement.is_extra, statement.terms);
+    io(allowed, credits, refunded, excess, lines);
+    io.require(statement.from < statement.until);
+}
+
+void fields(auto& io, MaybeConst<PlanSpan> auto& span) {
+    io(span.plan, span.from, span.until, span.included);
+    io(span.units.cost, span.units.from_credits, span.units.overage);
+}
+
+// These follow the whole record, and only from format 6, so that older programs read its row.
+void split_fields(auto& io, MaybeConst<Statement> auto& statement) {
+    io(statement.plan_since, statement.earlier_plans);
+    io.up_to(statement.status, KeyStatus::pending);
+    for (auto& line : statement.sums.lines) {
+        io(line.plan, line.cost_credits, line.cost_overage);
+        io(line.adjusted_credits, line.adjusted_overage, line.cost_moved, line.adjusted_moved);
+    }
 }
 
 void fields(auto& io, MaybeConst<PostedStatement> auto& posted) {
     io(posted.previous_as_of, posted.as_of, posted.statement);
+    if (io.has_more(1, posted.statement.plan_since.has_value())) split_fields(io, posted.statement);
 }
 
 void fields(auto& io, MaybeConst<SavedBook> auto& saved) {
@@ -32,6 +50,9 @@ void fields(auto& io, MaybeConst<SavedBook> auto& saved) {
     io.up_to(terms.unit, CalendarUnit::year);
     io(terms.anchor, terms.is_closed, terms.stated, open);
     io.require(terms.unit != CalendarUnit::none && (terms.is_closed || !open.empty()));
+    if (!io.has_more(1, terms.has_split)) return;
+    io(terms.has_split, terms.is_suspended, terms.expires_at);
+    for (auto& statement : open) split_fields(io, statement);
 }
 
 namespace {
@@ -88,12 +109,22 @@ bool makes_a_customer(const EventBody& body) {
     return changed && changed->after.customer_since && !changed->before.customer_since;
 }
 
+// Other events of that format are written only once the ledger has it.
+bool can_bring_split_format(const EventBody& body) {
+    return (std::holds_alternative<FormatRaised>(body) ||
+            std::holds_alternative<WorkspaceCreated>(body) ||
+            std::holds_alternative<WorkspaceChanged>(body)) &&
+           format_of(body) >= split_format;
+}
+
 }  // namespace
 
 void append_statement_rows(std::vector<Row>& rows, const Event& event) {
     const std::uint64_t seq = event.envelope.seq;
     if (makes_a_customer(event.body))
         rows.push_back({Family::access, book_row("#c", seq), book_row("", *key_of(event.body))});
+    if (can_bring_split_format(event.body))
+        rows.push_back({Family::access, book_row("#f", seq), {}});
     const auto* posted = std::get_if<StatementsPosted>(&event.body);
     if (!posted) return;
     rows.push_back({Family::access, book_row("#p", seq), {}});
@@ -117,6 +148,16 @@ BookMarks stored_book_marks(const EventLog& log, std::uint64_t end) {
     const std::optional<Row> saved = newest_book_row(log, "#k", end);
     return {.posted_seq = posted ? number_in_row(posted->key) : 0,
             .needed_from = saved ? number_in_row(saved->value) : first.front().seq};
+}
+
+std::uint64_t split_format_seq(const EventLog& log) {
+    std::uint64_t seq = no_end;
+    log.rows(Family::access, "#f", book_row("#f", no_end),
+             [&](std::string_view key, std::string_view) {
+                 seq = number_in_row(key.substr(2));
+                 return false;
+             });
+    return seq;
 }
 
 std::vector<NewCustomer> new_customers(const EventLog& log, SeqRange range, std::size_t limit) {

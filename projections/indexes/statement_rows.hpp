@@ -8,6 +8,7 @@
 //   "#b" customer, seq                   ->  SavedBook
 //   "#k" seq                             ->  saved_until      where that is set
 //   "#p" seq                             ->  nothing          for each StatementsPosted
+//   "#f" seq                             ->  nothing          it can move the ledger to format 6
 
 #include "ledger/log/event_log.hpp"
 #include "ledger/rules/event.hpp"
@@ -24,6 +25,9 @@ void append_statement_rows(std::vector<Row>& rows, const Event& event);
 
 // According to the events before `end`.
 BookMarks stored_book_marks(const EventLog& log, std::uint64_t end);
+
+// The event that has moved the ledger to split_format, or else no_end.
+std::uint64_t split_format_seq(const EventLog& log);
 
 struct NewCustomer {
     std::uint64_t seq = 0;

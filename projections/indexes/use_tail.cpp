@@ -3,6 +3,8 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/usage_counts.hpp"
+#include "ledger/rules/traded_units.hpp"
+#include "ledger/rules/units.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/use_list.hpp"
 
@@ -80,8 +82,10 @@ public:
         // They nearly always are, and stable_sort allocates even for one.
         if (!std::ranges::is_sorted(uses, {}, &RecordedUse::last))
             std::ranges::stable_sort(uses, {}, &RecordedUse::last);
+        const auto is_dated = [](const auto& use) { return use.is_split() && use.count > 0; };
         if (start_of(uses.front().last, BucketWidth::minute) ==
-            start_of(uses.back().last, BucketWidth::minute))
+                start_of(uses.back().last, BucketWidth::minute) &&
+            std::ranges::none_of(uses, is_dated))
             return write_one_minute(uses);
         for (const BucketWidth width : widths) write_buckets(uses, width);
     }
@@ -93,7 +97,7 @@ private:
     // The usual case: all three buckets have the same value.
     void write_one_minute(std::span<const RecordedUse> uses) {
         UsageCounts sum;
-        for (const RecordedUse& use : uses) add(sum, use);
+        for (const RecordedUse& use : uses) add(sum, use, BucketWidth::minute);
         value_.clear();
         append_encoded(value_, sum);
         for (const BucketWidth width : widths) write_bucket(uses.front(), width);
@@ -111,7 +115,7 @@ private:
         UsageCounts sum;
         for (std::size_t i = 0; i < uses.size(); ++i) {
             const Timestamp start = start_of(uses[i].last, width);
-            add(sum, uses[i]);
+            add(sum, uses[i], width);
             if (i + 1 < uses.size() && start_of(uses[i + 1].last, width) == start) continue;
             value_.clear();
             append_encoded(value_, sum);
@@ -141,9 +145,88 @@ private:
     std::string key_, value_;
 };
 
+std::uint32_t recorded_minute(Timestamp time) {
+    return static_cast<std::uint32_t>(time.time_since_epoch() / std::chrono::minutes(1));
+}
+
+// The notes of a row without a split, and what it changes on an earlier day.
+std::vector<RecordedUse> recorded_change(const UseRow& row, std::uint64_t seq) {
+    using Units = RecordedUse::Units;
+    std::vector<RecordedUse> parts;
+    const auto add_part = [&](Units units, auto number, Timestamp of, const std::string& name) {
+        const Duration within = of.time_since_epoch() % std::chrono::minutes(1);
+        parts.push_back({row.key, seq, row.is_of_removed_day() ? row.used_at : row.last,
+                         static_cast<std::uint64_t>(number), recorded_minute(of), Outcome::valid,
+                         units, static_cast<std::uint16_t>(within.count()),
+                         lasting_environment(name)});
+    };
+    const Timestamp reported = row.is_of_removed_day() ? row.first : Timestamp{};
+    if (row.is_of_removed_day()) add_part(Units::reported, row.cost, reported, "");
+    if (row.credits_spent != 0) add_part(Units::credits, row.credits_spent, reported, credits_note);
+    if (row.debt_refunded != 0)
+        add_part(Units::overage, row.debt_refunded, Timestamp{}, debt_note(row.used_at));
+    if (row.refunded > 0 && !row.billed && row.used_at != Timestamp{} &&
+        row.used_at < bucket_start(row.last, BucketWidth::day))
+        add_part(Units::plan, -std::int64_t{row.refunded}, row.used_at, "");
+    return parts;
+}
+
 }  // namespace
 
-void add(UsageCounts& counts, const RecordedUse& use) {
+const std::string* lasting_environment(const std::string& name) {
+    thread_local const std::string* last = nullptr;
+    if (last && *last == name) return last;
+    static std::mutex mutex;
+    static std::set<std::string> names;
+    const std::scoped_lock lock(mutex);
+    last = &*names.insert(name).first;
+    return last;
+}
+
+std::vector<RecordedUse> recorded_split(const UseRow& row, std::uint64_t seq) {
+    using Units = RecordedUse::Units;
+    if (!row.billed || !row.billed->has_split) return recorded_change(row, seq);
+    std::vector<RecordedUse> parts;
+    const auto add_line = [&](const PaidUnits& line) {
+        const std::uint32_t minute =
+            line.is_opening ? RecordedUse::opening : recorded_minute(line.used_at);
+        for (const auto& [units, number] :
+             {std::pair(Units::plan, line.from_plan), std::pair(Units::credits, line.from_credits),
+              std::pair(Units::overage, line.overage)}) {
+            if (number == 0) continue;
+            parts.push_back({row.key, seq, row.last, static_cast<std::uint64_t>(number), minute,
+                             Outcome::valid, units, 0, lasting_environment(line.environment)});
+        }
+    };
+    if (is_trade(*row.billed)) {
+        const PaidUnits gained = traded_units(row);
+        PaidUnits lost{row.billed->refunded_to, row.used_at};
+        lost.add(gained, -1);
+        add_line(gained);
+        add_line(lost);
+        add_line({.environment = trades_note, .from_plan = gained.total()});
+    } else {
+        add_line(paid_units_of(row));
+    }
+    return parts;
+}
+
+void add(UsageCounts& counts, const RecordedUse& use, BucketWidth width) {
+    if (use.environment) {
+        PaidUnits line{.environment = *use.environment,
+                       .is_opening = use.count == RecordedUse::opening};
+        if (use.count > 0 && !line.is_opening)
+            line.used_at = bucket_start(Timestamp(std::chrono::minutes(use.count)), width);
+        if (use.units == RecordedUse::Units::reported) {
+            line.is_opening = true;
+            line.used_at = Timestamp(std::chrono::minutes(use.count)) + Duration(use.length);
+        }
+        Paid paid = use.units == RecordedUse::Units::credits ? Paid::credits : Paid::plan;
+        if (use.units == RecordedUse::Units::overage) paid = Paid::overage;
+        paid_part(line, paid) = static_cast<std::int64_t>(use.cost);
+        counts.add_paid(line);
+        if (use.is_split()) return;
+    }
     counts.by_outcome[static_cast<std::size_t>(use.outcome)] += use.count;
     if (use.units == RecordedUse::Units::excess)
         counts.excess += use.cost;
@@ -154,6 +237,7 @@ void add(UsageCounts& counts, const RecordedUse& use) {
 void UseTail::add(std::uint64_t seq, const KeysUsed& used) {
     if (seq < begin_) return;
     const std::scoped_lock lock(mutex_);
+    open_copy_.reset();
     const std::size_t before = open_.uses.size();
     for (const UseRow& row : used.rows) {
         open_.keys.add(row.key);
@@ -170,8 +254,9 @@ UseTail::Blocks UseTail::blocks(std::uint64_t end) const {
     const auto is_wanted = [end](const auto& block) { return block->uses.front().seq < end; };
     const std::scoped_lock lock(mutex_);
     Blocks blocks(full_.begin(), std::ranges::partition_point(full_, is_wanted));
-    if (!open_.uses.empty() && is_wanted(&open_))
-        blocks.push_back(std::make_shared<const Block>(open_));
+    if (open_.uses.empty() || !is_wanted(&open_)) return blocks;
+    if (!open_copy_) open_copy_ = std::make_shared<const Block>(open_);
+    blocks.push_back(open_copy_);
     return blocks;
 }
 
@@ -182,6 +267,7 @@ std::size_t UseTail::size() const {
 
 void UseTail::drop_before(std::uint64_t seq) {
     const std::scoped_lock lock(mutex_);
+    open_copy_.reset();
     // A block is as of one moment: the one that was open then may have been filled since.
     while (!full_.empty() && full_.front()->uses.back().seq < seq) {
         size_ -= full_.front()->uses.size();

@@ -33,30 +33,60 @@ struct RecordedUse {
     std::uint64_t cost = 0;
     std::uint32_t count = 0;
     Outcome outcome = Outcome::valid;
-    enum class Units : std::uint8_t { used, overdrawn, refunded, excess };
+    // The last four are signed parts of PaidUnits. Their `count` is no number of checks, but the
+    // minute of PaidUnits::used_at, or `opening`.
+    enum class Units : std::uint8_t {
+        used,
+        overdrawn,
+        refunded,
+        excess,
+        plan,
+        credits,
+        overage,
+        reported  // for a removed day; `length` has the time within the minute
+    };
+    static constexpr std::uint32_t opening = UINT32_MAX;
     Units units = Units::used;  // what `cost` counts
     // Milliseconds since its first check, in bytes that would be padding.
     static constexpr std::uint16_t too_long = 0xffff;
     std::uint16_t length = 0;
+    // Of a part of a split, or of a customer's use that their plan has paid whole.
+    const std::string* environment = nullptr;
 
+    bool is_split() const { return units >= Units::plan; }
     bool knows_first() const { return length != too_long; }
     Timestamp first() const { return last - Duration(length); }
 };
 
-// Excess is rare, so it is a second use instead of a member of each.
+// The same name, at an address that lasts as long as the process. Any thread.
+const std::string* lasting_environment(const std::string& name);
+std::vector<RecordedUse> recorded_split(const UseRow& row, std::uint64_t seq);
+
+// Excess and credits are rare, so they are further uses instead of members of each.
 void each_recorded_use(const UseRow& row, std::uint64_t seq, const auto& take) {
     using Units = RecordedUse::Units;
     const auto length = static_cast<std::uint16_t>(
         std::clamp<std::int64_t>((row.last - row.first).count(), 0, RecordedUse::too_long));
-    const auto part = [&](Units units, std::uint64_t cost, std::uint32_t count) {
-        take(RecordedUse{row.key, seq, row.last, cost, count, row.outcome, units, length});
+    const bool has_split = row.billed && row.billed->has_split;
+    const bool is_from_plan = has_split && row.cost > 0 && row.used_at == Timestamp{} &&
+                              row.billed->from_credits == 0 && row.billed->overage == 0;
+    const auto part = [&](Units units, std::uint64_t cost, std::uint32_t count,
+                          const std::string* environment = nullptr) {
+        take(RecordedUse{row.key, seq, row.last, cost, count, row.outcome, units, length,
+                         environment});
     };
-    if (row.refunded > 0) return part(Units::refunded, row.refunded, row.count);
-    part(row.overdrawn ? Units::overdrawn : Units::used, row.cost, row.count);
+    if (row.refunded > 0) {
+        part(Units::refunded, row.refunded, row.count);
+    } else {
+        part(row.overdrawn ? Units::overdrawn : Units::used, row.cost, row.count,
+             is_from_plan ? lasting_environment(row.billed->environment) : nullptr);
+    }
     if (row.excess > 0) part(Units::excess, row.excess, 0);
+    if (has_split ? is_from_plan : row.used_at == Timestamp{} && row.credits_spent == 0) return;
+    for (const RecordedUse& use : recorded_split(row, seq)) take(use);
 }
 
-void add(UsageCounts& counts, const RecordedUse& use);
+void add(UsageCounts& counts, const RecordedUse& use, BucketWidth width);
 
 // Filled by the ledger thread, read by any. The lock is held to hand over pointers and at most one
 // block's copy.
@@ -86,6 +116,7 @@ private:
     mutable std::mutex mutex_;  // guards what follows
     std::deque<std::shared_ptr<const Block>> full_;
     Block open_;
+    mutable std::shared_ptr<const Block> open_copy_;  // readers share it until `open_` changes
     std::size_t size_ = 0;
 };
 
@@ -94,7 +125,7 @@ std::vector<RecordedUse> uses_of(std::span<const KeyId> keys, const UseTail::Blo
                                  std::uint64_t seq);
 
 // How many uses make an ordered write worth its while: the more there are, the more are of the same
-// key and minute, and become one row. They take 25 MB, and as much again while they are written.
+// key and minute, and become one row. They take 29 MB, and as much again while they are written.
 inline constexpr std::size_t use_rows_worth_writing = 524'288;
 
 // The first seq whose uses the rows do not hold yet; and the row that says so.

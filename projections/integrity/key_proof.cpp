@@ -41,9 +41,7 @@ Problem check_lease(const ProvedEntry& entry, const KeyId& key) {
     const auto event = decode(entry.leaf, entry.personal);
     if (!event) return not_valid(entry);
     if (event->envelope.seq != entry.seq) return of_event(entry.seq, "contains the wrong seq");
-    const auto* leased = std::get_if<QuotaLeased>(&event->body);
-    const auto* returned = std::get_if<QuotaReturned>(&event->body);
-    if ((leased && leased->of_key == key) || (returned && returned->of_key == key)) return {};
+    if (const KeyId* leased = key_of_lease(event->body); leased && *leased == key) return {};
     return of_event(entry.seq, "is not a lease of this key's quota");
 }
 

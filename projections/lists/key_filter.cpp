@@ -105,10 +105,9 @@ std::optional<SoughtTexts> KeyFilter::sought_text(const WorkspaceDocument& works
     return SoughtTexts(texts);
 }
 
-bool ActivityFilter::matches(const ListedKey& key, const HealthReader& health,
-                             Timestamp now) const {
+bool ActivityFilter::matches(const ListedKey& key, const HealthReader& health) const {
     if (quota_percent) {
-        const std::optional<QuotaShare> share = quota_share_of(key.state, key.use, now);
+        const std::optional<QuotaShare> share = health.quota_of(key);
         if (!share || share->percent() < *quota_percent) return false;
     }
     if (has_old_secret_in_use && *has_old_secret_in_use != health.has_old_secret_in_use(key))

@@ -41,7 +41,7 @@ struct ActivityFilter {
     bool needs_refusals() const {
         return is_refused.has_value() || is_revoked_and_tried.has_value();
     }
-    bool matches(const ListedKey& key, const HealthReader& health, Timestamp now) const;
+    bool matches(const ListedKey& key, const HealthReader& health) const;
 };
 
 bool grants_everything(const KeyState& key, const WorkspaceDocument& workspace);

@@ -122,11 +122,17 @@ std::string_view HealthReader::state_of(const ListedKey& key, const KeyHealth& h
     return expiry && *expiry < now_ + expiry_near ? "expiring" : "ok";
 }
 
+std::optional<QuotaShare> HealthReader::quota_of(const ListedKey& key) const {
+    if (!KeyTerms(key.state, workspace_.state.load()->document).quota) return {};
+    return quota_share_of(key.state, key.use, now_);
+}
+
 KeyHealth HealthReader::health_of(const ListedKey& key) const {
-    KeyHealth health{.quota = quota_share_of(key.state, key.use, now_), .refusal = refusal_of(key)};
+    KeyHealth health{.quota = quota_of(key), .refusal = refusal_of(key)};
     if (const KeyEntry* account = account_of(key.state)) {
         health.account = account->state();
-        health.account_quota = quota_share_of(*health.account, account->use(), now_);
+        if (KeyTerms(key.state, workspace_.state.load()->document, &*health.account).account_quota)
+            health.account_quota = quota_share_of(*health.account, account->use(), now_);
     }
     health.state = state_of(key, health);
     return health;

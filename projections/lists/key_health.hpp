@@ -57,6 +57,8 @@ public:
     // The last refusal, while it still describes the key. An account has the newest of its keys.
     std::optional<LastRefusal> refusal_of(const ListedKey& key) const;
     bool has_old_secret_in_use(const ListedKey& key) const;
+    // Nothing unless a quota of the key itself applies to its checks.
+    std::optional<QuotaShare> quota_of(const ListedKey& key) const;
     KeyHealth health_of(const ListedKey& key) const;
 
 private:

@@ -28,7 +28,7 @@ void ListCounts::add(const ListedKey& key, const WorkspaceDocument& workspace,
         ++expiring;
         if (last_week->is_in_use(state.id, key.use)) ++expiring_in_use;
     }
-    if (const std::optional<QuotaShare> share = quota_share_of(state, key.use, now)) {
+    if (const std::optional<QuotaShare> share = health.quota_of(key)) {
         if (share->percent() >= quota_near_percent) ++quota_near;
         if (share->percent() == 100) ++quota_used_up;
     }

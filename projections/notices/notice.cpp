@@ -131,6 +131,10 @@ NoticeOutline notice_outline_of(const Event& event) {
     // Imported keys aren't new to the application, and there can be millions.
     if (!type || (created && created->origin == Origin::imported)) return {};
     if (std::holds_alternative<KeyRehashed>(body)) return {};
+    // It only states a balance after a plan's event.
+    if (const auto* changed = std::get_if<KeyChanged>(&body);
+        changed && changed->changed == 0 && changed->resting_debt > 0)
+        return {};
     const NoticeTypes types = bit_of(*type);
     // These must overtake neither their warnings nor, in their thousands, a revocation.
     if (const auto* suspended = std::get_if<KeySuspended>(&body); suspended && suspended->unused)

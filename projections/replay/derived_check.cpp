@@ -40,6 +40,12 @@ public:
         if (counts->cost > 0) add(hash_of(key, "cost"), counts->cost);
         if (counts->refunded > 0) add(hash_of(key, "refunded"), counts->refunded);
         if (counts->excess > 0) add(hash_of(key, "excess"), counts->excess);
+        for (const PaidUnits& line : counts->paid) {
+            std::string name = line.environment + (line.is_opening ? "\n+" : "\n") +
+                               std::to_string(line.used_at.time_since_epoch().count());
+            for (const std::int64_t part : {line.from_plan, line.from_credits, line.overage})
+                add(hash_of(key, name += '.'), static_cast<std::uint64_t>(part));
+        }
     }
     // A stored list may still name events that a rule has removed since.
     void add_index_row(std::string_view key, std::string_view value, const RowTimes& times) {

@@ -101,8 +101,29 @@ bool is_sound(const PlanSet& set) {
            std::ranges::all_of(set.ends, is_window_end, &AnchoredEnd::window);
 }
 
+// A row splits its own units, or moves those of a refund or a debt.
+bool is_sound_split(const BilledUse& bill) {
+    const std::uint64_t most = bill.has_split ? std::max(bill.units, quota_limit_max) : 0;
+    const auto fits = [most](std::int64_t part) {
+        const auto bits = static_cast<std::uint64_t>(part);
+        return (part < 0 ? 0 - bits : bits) <= most;
+    };
+    return fits(bill.from_credits) && fits(bill.overage);
+}
+
+bool has_sound_notes(const UseRow& row) {
+    return row.credits_spent >= -credits_max && row.credits_spent <= credits_max &&
+           row.debt_refunded >= 0 && row.debt_refunded <= credits_max;
+}
+
+bool is_sound_day(const PaidDay& paid) {
+    return is_past(paid.day) && is_past(paid.units.used_at);
+}
+
 bool is_sound(const UseRow& row) {
     return is_past(row.first) && is_past(row.last) && is_window_end(row.window) &&
+           is_past(row.used_at) &&
+           (row.billed ? is_sound_split(*row.billed) : has_sound_notes(row)) &&
            std::max(row.beyond_limit, row.excess) <= (row.overdrawn ? row.cost : 0) &&
            (row.overdrawn || !row.charged) &&
            row.unrestored <= row.refunded && row.recredited <= row.refunded - row.unrestored &&
@@ -110,12 +131,16 @@ bool is_sound(const UseRow& row) {
 }
 
 bool is_sound_posting(const StatementsPosted& posted, std::uint64_t seq) {
-    const auto is_period = [](const Statement& one) {
-        return is_written(one.from) && is_past(one.until) && one.from < one.until;
+    const auto is_span = [](const PlanSpan& span) {
+        return is_written(span.from) && is_written(span.until);
+    };
+    const auto is_period = [&](const Statement& one) {
+        return is_written(one.from) && is_past(one.until) && one.from < one.until &&
+               is_sound(one.plan_since) && std::ranges::all_of(one.earlier_plans, is_span);
     };
     const auto is_book = [&](const CustomerBook& book) {
         return is_past(book.final_until) && (book.terms.is_closed || !book.open.empty()) &&
-               std::ranges::all_of(book.open, is_period);
+               is_sound(book.terms.expires_at) && std::ranges::all_of(book.open, is_period);
     };
     return posted.saved_until <= posted.as_of && posted.as_of <= seq &&
            std::ranges::all_of(posted.statements, is_period, &FinalStatement::statement) &&
@@ -140,15 +165,21 @@ bool is_plausible(const Event& event) {
             [](const KeyChanged& e) {
                 return is_sound(e.before) && is_sound(e.after) && is_window_end(e.window) &&
                        is_sound(e.plan_quota_before) && is_sound(e.plan_quota_after) &&
-                       is_sound(e.effective_at);
+                       is_sound(e.effective_at) && e.resting_debt <= quota_limit_max;
             },
-            [](const KeyCredited& e) { return std::max(e.units, e.withdrawn) <= quota_limit_max; },
+            [](const KeyCredited& e) {
+                return std::max({e.units, e.withdrawn, e.spent}) <= quota_limit_max;
+            },
             [](const KeyRotated& e) { return is_written(e.older_valid_until); },
             [](const KeysUsed& e) {
                 return std::ranges::all_of(e.rows, [](const UseRow& row) { return is_sound(row); });
             },
             [](const UsageGap& e) { return is_written(e.from) && is_written(e.until); },
             [](const QuotaLeased& e) { return is_past(e.until) && is_window_end(e.window); },
+            [](const QuotaRecounted& e) {
+                return is_window_end(e.window) && std::min(e.credits, e.debt) == 0 &&
+                       std::max(e.credits, e.debt) <= quota_limit_max;
+            },
             [](const RequestAnswered& e) { return is_past(e.first) && is_past(e.last); },
             [](const HistoryRead& e) { return is_past(e.first) && is_past(e.last); },
             [](const UsageSummarized& e) {
@@ -156,6 +187,7 @@ bool is_plausible(const Event& event) {
                     return is_past(row.use.last_used_at.value_or(first_counted)) &&
                            is_window_end(row.use.quota_window) &&
                            is_window_end(row.use.ended.number) &&
+                           std::ranges::all_of(row.paid, is_sound_day) &&
                            row.use.beyond_limit <= quota_limit_max &&
                            row.use.credits >= -credits_max && row.use.credits <= credits_max;
                 });

@@ -3,9 +3,10 @@
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/overloaded.hpp"
+#include "projections/history/running_period.hpp"
 #include "projections/statements/customer_book.hpp"
 
-#include <limits>
+#include <algorithm>
 #include <utility>
 
 namespace keyledger { inline namespace projections {
@@ -25,7 +26,8 @@ BookFeed::BookFeed(const EventLog& log, const Tables& tables, std::uint64_t need
     events_.add({.events = class_of(DetailsRemoved{})});
     for (const EventClass events :
          {class_of(KeysUsed{}), class_of(KeyCredited{}), class_of(KeyChanged{}),
-          class_of(PlanSet{}), class_of(StatementsPosted{})})
+          class_of(PlanSet{}), class_of(StatementsPosted{}), class_of(KeySuspended{}),
+          class_of(KeyResumed{})})
         events_.add({.events = events}, needed_from);
 }
 
@@ -33,17 +35,19 @@ bool BookFeed::read_on(std::uint64_t until) {
     std::uint64_t& end = position_.end;
     if (end >= until) return true;
     const EventLog& log = history_.log();
+    if (split_seq_ == no_end) split_seq_ = split_format_seq(log);
     // A step can't take more than these.
     const auto customers = new_customers(log, {end, until}, book_step_work / book_event_work);
     auto customer = customers.begin();
     std::optional<Event> event;
     for (std::uint64_t work = 0; work < book_step_work && end < until; ++end) {
         give_way();
-        const std::uint64_t bound = customer == customers.end() ? until : customer->seq;
+        std::uint64_t bound = customer == customers.end() ? until : customer->seq;
+        if (split_seq_ >= std::max(end, position_.needed_from)) bound = std::min(bound, split_seq_);
         if (end < bound) end = events_.first_in({end, bound}).value_or(bound);
         if (end == until) break;
         std::uint64_t rows = book_event_work;
-        if (end == bound) {
+        if (end == bound && end != split_seq_) {
             if (!take_customer(*customer++, until)) return false;
         } else {
             const std::optional<StoredEvent> stored = log.read(end);
@@ -65,8 +69,8 @@ bool BookFeed::take_customer(const NewCustomer& customer, std::uint64_t until) {
         if (customer.seq < position_.needed_from) return false;
         const std::optional<KeyState> state = customer_after(customer.id, customer.seq);
         if (!state || !state->is_customer()) return false;
-        saved->book =
-            first_book(customer.id, book_terms_of(*state), *state->settings.customer_since);
+        saved->book = first_book(customer.id, book_terms_of(*state, customer.seq > split_seq_),
+                                 *state->settings.customer_since);
     }
     const ReadGuard reading = tables_.read();
     const KeyEntry* entry = tables_.find_key(customer.id);
@@ -84,10 +88,13 @@ bool BookFeed::take_event(const Event& event) {
     if (const auto* removed = std::get_if<DetailsRemoved>(&event.body))
         return take_removal(envelope, *removed);
     if (envelope.seq < position_.needed_from) return true;
+    if (envelope.seq == split_seq_) return take_split_format(envelope);
     return std::visit(
         [&]<class Fact>(const Fact& fact) {
             if constexpr (OneOf<Fact, KeysUsed, KeyCredited, KeyChanged, PlanSet, StatementsPosted>)
                 return take(envelope, fact);
+            if constexpr (OneOf<Fact, KeySuspended, KeyResumed>)
+                return envelope.seq < split_seq_ || take_terms(envelope, fact.key, {});
             return true;
         },
         event.body);
@@ -102,19 +109,45 @@ bool BookFeed::take_removal(const Envelope& envelope, const DetailsRemoved& remo
     return first.has_value();
 }
 
+bool BookFeed::take_split_format(const Envelope& envelope) {
+    bool is_read = true;
+    const auto begin = [&](CustomerBook& book) {
+        const std::optional<KeyState> state = customer_after(book.customer, envelope.seq);
+        if (state) begin_split(book, book_terms_of(*state, true), envelope.time);
+        is_read = state.has_value();
+    };
+    for (auto& [workspace, shelf] : shelves_) {
+        for (std::size_t place = 0; is_read && place < shelf.size(); ++place) {
+            shelf.change(shelf[place].customer, envelope.seq, begin);
+            give_way();
+        }
+    }
+    return is_read;
+}
+
+bool BookFeed::take_use(const Envelope& envelope, const UseRow& row, CustomerBook& book) {
+    std::optional<std::string> plan = plan_in_book(book, row, envelope.time);
+    if (!plan)
+        plan = find_plan_at(history_, tables_.find_key(row.key)->state(),
+                            time_of_units(row, envelope.time), envelope.seq);
+    if (plan) book_use(book, row, envelope.time, *plan);
+    return plan.has_value();
+}
+
 bool BookFeed::take(const Envelope& envelope, const KeysUsed& used) {
     const ReadGuard reading = tables_.read();
     BookShelf* shelf = nullptr;
+    bool is_read = true;
     for (const UseRow& row : used.rows) {
         if (!row.billed) continue;
-        const auto add = [&](CustomerBook& book) { book_use(book, row, envelope.time); };
+        const auto add = [&](CustomerBook& book) { is_read &= take_use(envelope, row, book); };
         if (shelf && shelf->change(row.key, envelope.seq, add)) continue;
         const KeyEntry* entry = tables_.find_key(row.key);
         if (!entry) return false;
         shelf = &shelves_[entry->workspace.slug];
         if (!shelf->change(row.key, envelope.seq, add)) return false;
     }
-    return true;
+    return is_read;
 }
 
 bool BookFeed::take(const Envelope& envelope, const KeyCredited& credited) {
@@ -125,7 +158,9 @@ bool BookFeed::take(const Envelope& envelope, const KeyCredited& credited) {
 }
 
 bool BookFeed::take(const Envelope& envelope, const KeyChanged& changed) {
-    if ((changed.changed & (limit_settings | bit_of(Setting::closed_at))) == 0) return true;
+    const std::uint32_t expiry = envelope.seq > split_seq_ ? bit_of(Setting::expires_at) : 0;
+    if ((changed.changed & (limit_settings | bit_of(Setting::closed_at) | expiry)) == 0)
+        return true;
     return take_terms(envelope, changed.key, changed.effective_at);
 }
 
@@ -146,7 +181,7 @@ bool BookFeed::take(const Envelope& envelope, const StatementsPosted& posted) {
     BookShelf& shelf = shelves_[envelope.workspace];
     for (const FinalStatement& one : posted.statements) {
         const auto close = [&](CustomerBook& book) {
-            book_final(book, one.statement, posted.as_of, envelope.time);
+            book_final(book, one.statement, posted.as_of, envelope.time, posted.as_of > split_seq_);
         };
         if (!shelf.change(one.customer, envelope.seq, close)) return false;
     }
@@ -164,8 +199,13 @@ bool BookFeed::take_terms(const Envelope& envelope, const KeyId& customer,
     bool is_read = true;
     shelves_[envelope.workspace].change(customer, envelope.seq, [&](CustomerBook& book) {
         const std::optional<KeyState> state = customer_after(customer, envelope.seq);
-        if (state) change_book_terms(book, book_terms_of(*state), envelope.time, effective_at);
         is_read = state.has_value();
+        if (!state) return;
+        if (book.terms.is_closed && book.terms.has_split)
+            effective_at =
+                find_joined_start(history_, *state, billing_period(*state, envelope.time).until);
+        change_book_terms(book, book_terms_of(*state, book.terms.has_split), envelope.time,
+                          effective_at);
     });
     return is_read;
 }
@@ -178,19 +218,9 @@ std::optional<KeyState> BookFeed::customer_after(const KeyId& id, std::uint64_t 
         if (!entry) return {};
         entry->read(state);
     }
+    if (state.seq <= seq) past_customers_.erase(id);
     if (state.seq <= seq && state.plan.seq <= seq) return state;
-    if (state.seq > seq) {
-        constexpr std::size_t all = std::numeric_limits<std::size_t>::max();
-        for (const std::uint64_t at : history_.key_events(id, 0, all, KeyEvents::life_cycle)) {
-            if (at > seq) break;
-            const std::optional<PastEvent> past = history_.event(at);
-            if (!past) return {};
-            if (const auto* created = std::get_if<KeyCreated>(&past->event.body))
-                state = born(past->event.envelope, *created, past->leaf);
-            else
-                evolve(state, past->event, past->leaf);
-        }
-    }
+    if (state.seq > seq && !rewind_customer(state, seq)) return {};
     const std::string& slug = state.settings.plan;
     Plan* const plan = slug.empty() ? nullptr : &past_plans_[plan_id(state.workspace, slug)];
     if (plan && plan->revision == 0)
@@ -198,6 +228,25 @@ std::optional<KeyState> BookFeed::customer_after(const KeyId& id, std::uint64_t 
     if (plan && plan->revision == 0) return {};
     apply_plan(state, plan);
     return state;
+}
+
+bool BookFeed::rewind_customer(KeyState& state, std::uint64_t seq) {
+    constexpr std::uint64_t changes_replayed_max = 16;
+    const KeyId id = state.id;
+    const std::uint64_t newest = state.revision;
+    const auto kept = past_customers_.extract(id);
+    state = kept ? std::move(kept.mapped()) : KeyState{};
+    for (std::uint64_t revision = state.revision + 1; revision < newest; ++revision) {
+        const std::optional<PastEvent> past = event_of_revision(history_, id, revision);
+        if (!past) return false;
+        if (past->event.envelope.seq > seq) break;
+        if (const auto* created = std::get_if<KeyCreated>(&past->event.body))
+            state = born(past->event.envelope, *created, past->leaf);
+        else
+            evolve(state, past->event, past->leaf);
+    }
+    if (newest - state.revision > changes_replayed_max) past_customers_.emplace(id, state);
+    return true;
 }
 
 }}  // namespace keyledger::projections

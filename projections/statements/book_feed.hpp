@@ -3,6 +3,7 @@
 
 #include "projections/history/history.hpp"
 #include "projections/indexes/index_cursor.hpp"
+#include "projections/indexes/index_rows.hpp"
 #include "projections/statements/book_shelf.hpp"
 #include "projections/statements/statement_gaps.hpp"
 #include "projections/tables/tables.hpp"
@@ -40,6 +41,8 @@ private:
     bool take_customer(const NewCustomer& customer, std::uint64_t until);
     bool take_event(const Event& event);
     bool take_removal(const Envelope& envelope, const DetailsRemoved& removed);
+    bool take_split_format(const Envelope& envelope);
+    bool take_use(const Envelope& envelope, const UseRow& row, CustomerBook& book);
     bool take(const Envelope& envelope, const KeysUsed& used);
     bool take(const Envelope& envelope, const KeyCredited& credited);
     bool take(const Envelope& envelope, const KeyChanged& changed);
@@ -49,6 +52,7 @@ private:
                     std::optional<Timestamp> effective_at);
     // With the plan that it had then.
     std::optional<KeyState> customer_after(const KeyId& id, std::uint64_t seq);
+    bool rewind_customer(KeyState& state, std::uint64_t seq);
 
     const Tables& tables_;
     const History history_;
@@ -57,6 +61,9 @@ private:
     Shelves shelves_;
     StatementGaps gaps_;
     std::map<KeyId, Plan> past_plans_;  // by plan_id(), as of the event that is being read
+    // Of customers with many changes still to be read, so that each doesn't replay all before it.
+    std::map<KeyId, KeyState> past_customers_;
+    std::uint64_t split_seq_ = no_end;  // see split_format_seq()
 };
 
 }}  // namespace keyledger::projections

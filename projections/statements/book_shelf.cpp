@@ -16,13 +16,15 @@ std::size_t posted_bytes(const StatementTerms& terms) {
 }
 
 std::size_t posted_bytes(const Statement& statement) {
-    std::size_t bytes = 112 + posted_bytes(statement.terms);
-    for (const StatementLine& line : statement.sums.lines) bytes += 32 + line.environment.size();
+    std::size_t bytes = 152 + posted_bytes(statement.terms);
+    for (const StatementLine& line : statement.sums.lines)
+        bytes += 96 + line.environment.size() + line.plan.size();
+    for (const PlanSpan& span : statement.earlier_plans) bytes += 64 + span.plan.size();
     return bytes;
 }
 
 std::size_t posted_bytes(const CustomerBook& book) {
-    std::size_t bytes = 64 + posted_bytes(book.terms.stated);
+    std::size_t bytes = 96 + posted_bytes(book.terms.stated);
     for (const Statement& statement : book.open) bytes += posted_bytes(statement);
     return bytes;
 }

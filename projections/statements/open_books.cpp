@@ -9,6 +9,7 @@ namespace keyledger { inline namespace projections {
 OpenBooks::Reading OpenBooks::read_on() {
     const std::scoped_lock lock(mutex_);
     const Reading reading = catch_up();
+    has_caught_up_ = reading == Reading::complete;
     if (!feed_) return reading;
     Timestamp first_end = Timestamp::max();
     for (const auto& [workspace, shelf] : feed_->shelves())

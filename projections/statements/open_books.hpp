@@ -38,7 +38,8 @@ public:
     // save. Retention is waiting for the events before `removable_before`.
     std::optional<PostStatements> due_posting(Timestamp ended_by, Timestamp removable_before);
 
-    // These two never wait for the lock. They are as of the last read_on().
+    // These never wait for the lock. They are as of the last read_on().
+    bool has_caught_up() const { return has_caught_up_; }
     bool is_damaged() const { return is_damaged_; }
     // For how long the oldest open statement should have been final.
     Duration overdue(Timestamp now) const;
@@ -50,7 +51,7 @@ private:
 
     const EventLog& log_;
     const Tables& tables_;
-    std::atomic<bool> is_damaged_{false};
+    std::atomic<bool> is_damaged_{false}, has_caught_up_{false};
     std::atomic<Timestamp> first_end_{Timestamp::max()};
     std::mutex mutex_;  // guards what follows
     std::optional<BookFeed> feed_;

@@ -15,8 +15,9 @@ namespace {
 
 constexpr std::size_t statements_per_step = 256;
 
-PostedStatement open_statement(const CustomerBook& book, std::size_t place) {
-    return {place == 0 ? book.final_as_of : 0, no_end, book.open[place]};
+// Moves it out of the book.
+PostedStatement open_statement(CustomerBook& book, std::size_t place) {
+    return {place == 0 ? book.final_as_of : 0, no_end, std::move(book.open[place])};
 }
 
 // As midnight in UTC.
@@ -78,7 +79,7 @@ bool StatementSearch::find_all(const OpenBooks::View& books) {
     const CustomerBook* kept = books.shelf.find(*question_.customer);
     if (!kept || !read_customer(kept->customer)) return false;
     if (!next_end_) {
-        const CustomerBook book = book_now(*kept);
+        CustomerBook book = book_now(*kept);
         for (std::size_t place = book.open.size(); place-- > 0;)
             add(books, open_statement(book, place));
         next_end_ = {book.final_until, book.customer};
@@ -96,7 +97,7 @@ bool StatementSearch::find_all(const OpenBooks::View& books) {
 
 bool StatementSearch::find_period(const OpenBooks::View& books, const CustomerBook& kept) {
     if (!read_customer(kept.customer)) return false;
-    const CustomerBook book = book_now(kept);
+    CustomerBook book = book_now(kept);
     std::optional<PostedStatement> posted;
     if (question_.kind == StatementQuestion::Kind::last) {
         const auto running =
@@ -148,16 +149,19 @@ bool StatementSearch::read_customer(const KeyId& id) {
 }
 
 // Includes what only the passing of time has done.
-CustomerBook StatementSearch::book_now(CustomerBook book) {
+CustomerBook StatementSearch::book_now(const CustomerBook& kept) {
+    CustomerBook book = kept;
     const std::optional<Timestamp> due = customer_.settings.next_plan_at;
     if (due && *due <= question_.now) {
         const ReadGuard reading = tables_.read();
         const Plans& plans = tables_.workspace(customer_.workspace).state.load()->plans;
         KeyUse use;
         anticipate_next_plan(customer_, use, plans, question_.now);
-        change_book_terms(book, book_terms_of(customer_), question_.now, due);
+        change_book_terms(book, book_terms_of(customer_, book.terms.has_split), question_.now, due);
     }
     open_periods(book, question_.now);
+    if (!book.terms.is_closed && book.open.back().plan_since)
+        book.open.back().status = status_under(book.terms, question_.now);
     return book;
 }
 

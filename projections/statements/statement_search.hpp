@@ -52,7 +52,7 @@ private:
     bool ends_too_early(const Statement& statement) const;
     bool begins_too_late(const Statement& statement) const;
     bool read_customer(const KeyId& id);
-    CustomerBook book_now(CustomerBook book);
+    CustomerBook book_now(const CustomerBook& kept);
     void add(const OpenBooks::View& books, PostedStatement posted);
 
     const EventLog& log_;

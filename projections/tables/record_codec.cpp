@@ -106,9 +106,13 @@ void workspace_fields(auto& io, auto& workspace) {
     io.up_to(document.empty_scopes, EmptyScopes::all);
     io.up_to(document.on_stale, OnStale::serve);
     // The flags below are full, so newer ones share the byte of the locale.
-    const auto [is_spanish, limits_scopes, has_customer_rules, has_token_places] =
+    const auto [is_spanish, limits_scopes, has_customer_rules, has_token_places, has_free] =
         io.flags(document.locale == Locale::es, !document.resource_scopes.empty(),
-                 document.has_customer_rules(), !document.token_from.empty());
+                 document.has_customer_rules(), !document.token_from.empty(),
+                 has_free_environment(document));
+    if (has_free)
+        for (auto& environment : document.environments) io(environment.is_free);
+    io.require(has_free == has_free_environment(document));
     if (has_customer_rules) io(document.default_plan, document.require_customer);
     io.require(has_customer_rules == document.has_customer_rules());
     io.derive(document.locale, is_spanish ? Locale::es : Locale::en);

@@ -106,6 +106,17 @@ KeyUse KeyEntry::use() const {
     return use ? use->unpacked() : unused(record());
 }
 
+RateCell& KeyEntry::burst() const {
+    const std::scoped_lock lock(workspace.bursts_mutex);
+    return workspace.bursts[this];
+}
+
+std::uint64_t KeyEntry::burst_bits() const {
+    const std::scoped_lock lock(workspace.bursts_mutex);
+    const auto found = workspace.bursts.find(this);
+    return found == workspace.bursts.end() ? 0 : found->second.bits();
+}
+
 WorkspaceEntry::~WorkspaceEntry() {
     delete state.load();
 }
@@ -127,15 +138,12 @@ std::size_t place_of_key(const KeyEntry& key) {
     return keys_created_by(key.workspace, key.record().creation(key.id).seq) - 1;
 }
 
-std::optional<RateLimit> rate_limit_of(const Tables& tables, const KeyEntry& entry,
-                                       const KeyState& key) {
+KeyTerms terms_in(const Tables& tables, const KeyEntry& entry, const KeyState& key) {
     thread_local KeyState account;
+    // It is missing if the key's record came from a snapshot that is newer than the replay.
     const KeyEntry* found = key.settings.account ? tables.find_key(*key.settings.account) : nullptr;
-    const bool has_plan = found && found->record().has_plan();
-    if (has_plan) found->read(account);
-    const RateLimit* rate = effective_rate_limit(key, entry.workspace.state.load()->document,
-                                                 has_plan ? &account : nullptr);
-    return rate ? std::optional(*rate) : std::nullopt;
+    if (found) found->read(account);
+    return {key, entry.workspace.state.load()->document, found ? &account : nullptr};
 }
 
 Tables::Tables() = default;
@@ -400,18 +408,14 @@ void Tables::apply_uses(const Event& event, const KeysUsed& used) {
                                     event.envelope.time);
         secret_uses_.add(event.envelope.seq, row);
         if (!counts_rate) continue;
-        const std::optional<RateLimit> rate = rate_limit_of(*this, entry, state);
-        if (rate) count_in_window(entry.rate, *rate, row, event.envelope.time);
-        if (state.settings.account) count_account_rate(*state.settings.account, row, event, state);
+        const KeyTerms terms = terms_in(*this, entry, state);
+        const Timestamp time = event.envelope.time;
+        if (terms.rate) count_in_window(entry.rate, *terms.rate, row, time);
+        if (row.count == 0) continue;
+        if (terms.burst) count_in_window(entry.burst(), *terms.burst, row, time);
+        if (terms.account_rate)
+            count_in_window(key_entry(terms.account->id).rate, *terms.account_rate, row, time);
     }
-}
-
-void Tables::count_account_rate(KeyId id, const UseRow& row, const Event& event, KeyState& room) {
-    const KeyEntry* account = find_key(id);
-    if (!account) return;  // the key's record came from a snapshot, and is newer than the event
-    account->read(room);
-    const std::optional<RateLimit>& rate = room.rate_limit();
-    if (rate && row.count > 0) count_in_window(account->rate, *rate, row, event.envelope.time);
 }
 
 void Tables::change_use(std::uint64_t seq, const KeyId& id, const UseChange& change) {
@@ -763,6 +767,7 @@ bool Tables::load_keys(std::vector<LoadedKey>& keys) {
         watch_balance(entry, key.seq);
         if (!key.older.empty()) secret_uses_.load(key.id, std::move(key.secret_uses));
         entry.rate.restore(key.rate_bits);
+        if (key.burst_bits != 0) entry.burst().restore(key.burst_bits);
         loaded_seqs_.push_back(key.seq);
         newest_loaded_ = std::max(newest_loaded_, key.seq);
     }

@@ -7,6 +7,7 @@
 #include "ledger/rules/apply_event.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/key_state.hpp"
+#include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/quota.hpp"
 #include "ledger/rules/quota_lease.hpp"
 #include "ledger/rules/workspace.hpp"
@@ -39,6 +40,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 namespace keyledger { inline namespace projections {
@@ -62,6 +64,9 @@ public:
     // The same, into the room that `key` has.
     void read(KeyState& key) const;
     KeyUse use() const;
+    // The count for KeyTerms::burst. Few keys have one, so the first call allocates it.
+    RateCell& burst() const;
+    std::uint64_t burst_bits() const;  // 0 without one
 
     const KeyId id;
     WorkspaceEntry& workspace;
@@ -93,6 +98,8 @@ struct WorkspaceEntry {
     mutable StatusTree statuses{*this};  // filled by the threads that read it
     PlanCounts plan_counts;
     mutable TextIndex texts;  // by place; empty unless a TextIndexer runs
+    mutable std::mutex bursts_mutex;
+    mutable std::unordered_map<const KeyEntry*, RateCell> bursts;  // see KeyEntry::burst()
 
     std::uint64_t loaded_seq = 0;
 };
@@ -285,7 +292,7 @@ public:
         std::vector<std::uint64_t> older{};  // likewise
         KeyUse use;
         SecretUses::OfKey secret_uses{};
-        std::uint64_t rate_bits = 0;
+        std::uint64_t rate_bits = 0, burst_bits = 0;
         std::uint64_t seq = 0;  // of the newest event that it holds, whatever that was about
     };
     // The next one, before any key that names it. False if it is none, or was there.
@@ -320,7 +327,6 @@ private:
     void watch_balance(const KeyEntry& entry, std::uint64_t seq);
     void watch_plan(const WorkspaceEntry& workspace, const PlanSet& set, std::uint64_t seq);
     void narrow_kept_keys();
-    void count_account_rate(KeyId id, const UseRow& row, const Event& event, KeyState& room);
     void expect_entries(auto items, auto id_of, bool with_records) const;
     void end_event(const Envelope& envelope, const Digest& leaf);
 
@@ -382,8 +388,7 @@ private:
     std::uint64_t newest_loaded_ = 0;
 };
 
-// effective_rate_limit() with the key's account looked up. Needs a ReadGuard.
-std::optional<RateLimit> rate_limit_of(const Tables& tables, const KeyEntry& entry,
-                                       const KeyState& key);
+// Looks up the key's account. The result lasts until this thread's next call. Needs a ReadGuard.
+KeyTerms terms_in(const Tables& tables, const KeyEntry& entry, const KeyState& key);
 
 }}  // namespace keyledger::projections

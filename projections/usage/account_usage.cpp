@@ -121,7 +121,7 @@ bool AccountUsage::add_day_shares(const SharedBucket& bucket) {
     const DayNumber number = day_number_of(bucket.start);
     const auto shares = index_.day_shares(key_, number, bucket.start < details_since_);
     if (!shares) return false;
-    const auto& [by_outcome, cost, refunded, excess] = bucket.counts;
+    const auto& [by_outcome, cost, refunded, excess, paid] = bucket.counts;
     std::vector<DayOfUse> day{{.cost = cost, .refunded = refunded, .excess = excess}};
     for (std::size_t i = 0; i < by_outcome.size(); ++i)
         day.push_back({.outcome = static_cast<Outcome>(i), .count = by_outcome[i]});

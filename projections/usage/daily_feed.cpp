@@ -116,6 +116,7 @@ void DailyFeed::pass_on(DailyUse use, std::uint32_t move) {
 
 void DailyFeed::take_use(const RecordedUse& use, Timestamp first, bool is_charged) {
     using Units = RecordedUse::Units;
+    if (use.is_split()) return;
     if (use.count == 0 && use.units == Units::overdrawn) return;  // an account's part
     const auto found = places_.find(use.key);
     if (!found || (use.count == 0 && !is_charged && found->key->record().is_account())) return;

@@ -10,6 +10,7 @@
 #include "ledger/stored/event_codec.hpp"
 #include "replication/commit/check_batches.hpp"
 #include "replication/commit/due_customers.hpp"
+#include "replication/commit/readings.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -46,7 +47,8 @@ bool changes_payer(const Command& command) {
 // stop checks, the server's own records, or an administrator who signs in to disable a token.
 bool needs_complete_reads(const Submission& submission) {
     const auto needs = [&]<class Kind>(const Kind&) {
-        if (OneOf<Kind, StartNextPlans, RecountPlanUsers, PostStatements, RemoveDetails>)
+        if (OneOf<Kind, RefundKey, SetCustomer, StartNextPlans, RecountPlanUsers, PostStatements,
+                  RemoveDetails>)
             return true;
         return submission.authority.has_value() &&
                !OneOf<Kind, UseKey, OpenSession, RevokeKey, RevokeKeys, RevokeDigests, SuspendKey,
@@ -204,21 +206,35 @@ void BatchBuilder::seal(const Submission& submission, std::span<Draft> drafts, T
     if (!drafts.empty()) growing_.finish_appending();
 }
 
-void BatchBuilder::start_due_plans(const Command& command, Timestamp now) {
-    if (now < first_due_plan_) return;
+// A check takes places in rate windows while it is decided, so its decision is never discarded.
+Result<Decision> BatchBuilder::decide_from(Readings* readings, const Submission& submission,
+                                           Timestamp now) {
+    PendingView& view = growing_.view();
+    if (!std::holds_alternative<UseKey>(submission.command)) view.answer_from(readings);
+    Result<Decision> decision = decide(view, submission, now);
+    view.answer_from(nullptr);
+    if (readings && readings->has_missed()) return Rejection{Refusal::stale_revision};
+    return decision;
+}
+
+Result<void> BatchBuilder::start_due_plans(const Command& command, Timestamp now,
+                                           Readings* readings) {
+    if (now < first_due_plan_) return {};
     std::vector<KeyId> due = due_customers(growing_.view(), command, now);
-    if (due.empty()) return;
+    if (due.empty()) return {};
     end_uses();
     Submission own;
     own.command = StartNextPlans{std::move(due)};
     const ReadWatch reads;
-    Result<Decision> decision = decide(growing_.view(), own, now);
+    Result<Decision> decision = decide_from(readings, own, now);
+    if (readings && readings->has_missed()) return decision.error();
     if (decision && !reads.has_failed()) seal(own, decision->events, now);
+    return {};
 }
 
-Result<Receipt> BatchBuilder::add_use(const Submission& submission) {
+Result<Receipt> BatchBuilder::add_use(const Submission& submission, Readings* readings) {
     const Timestamp decided_at = now();
-    start_due_plans(submission.command, decided_at);
+    TRY(start_due_plans(submission.command, decided_at, readings));
     Decision decision = TRY(decide(growing_.view(), submission, decided_at));
     for (Draft& event : decision.events) join(std::move(event), decided_at);
     Receipt receipt;
@@ -256,12 +272,12 @@ void BatchBuilder::end_uses() {
     seal({}, {&uses.event, 1}, uses.newest);
 }
 
-Result<Receipt> BatchBuilder::add(const Submission& submission) {
+Result<Receipt> BatchBuilder::add(const Submission& submission, Readings* readings) {
     const ReadWatch reads;
     end_uses();
     const auto* refund = std::get_if<RefundKey>(&submission.command);
     if (refund && refund->receipt && refund->receipt->keyed)
-        return CheckBatches(*this).refund_keyed(submission, *refund->receipt->keyed);
+        return CheckBatches(*this, readings).refund_keyed(submission, *refund->receipt->keyed);
     if (submission.idempotency) {
         if (auto before = answered_before(*submission.idempotency)) {
             const auto* use = std::get_if<UseKey>(&submission.command);
@@ -273,7 +289,7 @@ Result<Receipt> BatchBuilder::add(const Submission& submission) {
             }
             Submission retry = submission;
             retry.idempotency->slot = *next_slot;
-            return add(retry);
+            return add(retry, readings);
         }
     }
     if (disk_.level != DiskLevel::ok && creates(submission, growing_.view()))
@@ -283,11 +299,17 @@ Result<Receipt> BatchBuilder::add(const Submission& submission) {
     // ones take the ledger's time.
     if (changes_payer(submission.command))
         decided_at = std::max(decided_at, clock_.now() + Duration(1));
-    start_due_plans(submission.command, decided_at);
-    Decision decision = TRY(decide(growing_.view(), submission, decided_at));
+    TRY(start_due_plans(submission.command, decided_at, readings));
+    Decision decision = TRY(decide_from(readings, submission, decided_at));
     // The sequencer answers any refusal that follows a failed read as unavailable.
     if (reads.has_failed() && needs_complete_reads(submission))
         return Rejection{Refusal::stale_revision};
+    // A node says only once what it has spent of a lease. So the return stands, but pays no debt.
+    if (reads.has_failed() && std::holds_alternative<ReturnQuota>(submission.command)) {
+        std::erase_if(decision.events, [](const Draft& event) {
+            return !std::holds_alternative<QuotaReturned>(event.body);
+        });
+    }
     Receipt receipt;
     receipt.first_seq = growing_.view().next_seq();
     receipt.events = decision.events.size();

@@ -50,11 +50,13 @@ public:
     // Creates nothing new from now on if this disk is nearly full.
     void set_disk(const DiskSpace& disk) { disk_ = disk; }
     // Decides one command against the tables and the commands before it. A refusal adds nothing.
-    Result<Receipt> add(const Submission& submission);
+    // With `readings`, past usage comes from them and not from the log. If they have missed a
+    // question, the refusal means nothing: fetch them, and add the command again.
+    Result<Receipt> add(const Submission& submission, Readings* readings = nullptr);
     // The same for a UseKey that shares its event with those before and after it, and so can't be
     // known again: it has no Idempotency. That event is there when anything else is added, or
     // `end_uses` was called.
-    Result<Receipt> add_use(const Submission& submission);
+    Result<Receipt> add_use(const Submission& submission, Readings* readings = nullptr);
     void end_uses();
     // Whether it is one of those.
     static bool may_share(const Submission& submission) {
@@ -73,7 +75,9 @@ private:
 
     Timestamp now() const;
     // As a command of the server, before the one that would otherwise meet the old plan.
-    void start_due_plans(const Command& command, Timestamp now);
+    // It fails only if `readings` miss a question.
+    Result<void> start_due_plans(const Command& command, Timestamp now, Readings* readings);
+    Result<Decision> decide_from(Readings* readings, const Submission& submission, Timestamp now);
     std::uint64_t newest_seq() const;
     void join(Draft event, Timestamp decided_at);
     std::optional<Result<Receipt>> answered_before(const Idempotency& asked) const;

@@ -3,9 +3,12 @@
 #include "ledger/base/text.hpp"
 #include "ledger/decide/decide_refunds.hpp"
 #include "ledger/decide/decide_uses.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/values/ledger_format.hpp"
 #include "replication/commit/batch_mark.hpp"
+#include "replication/commit/due_customers.hpp"
+#include "replication/commit/readings.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -63,11 +66,6 @@ Draft event_without_rows() {
             .body = KeysUsed{}};
 }
 
-std::optional<Event> logged_event(const EventLog& log, std::uint64_t seq) {
-    const std::optional<StoredEvent> stored = seq < log.next_seq() ? log.read(seq) : std::nullopt;
-    return stored ? decode(stored->leaf, stored->personal) : std::nullopt;
-}
-
 // Whether the first program that served this ledger could read refunds.
 bool began_with_refunds(const EventLog& log) {
     constexpr std::uint64_t opening_events = 16;
@@ -105,7 +103,7 @@ std::span<const UseRow> rows_of_charge(const Event* event, const IdempotencyRow&
 
 }  // namespace
 
-Receipt CheckBatches::add(const CheckBatch& checks) {
+Receipt CheckBatches::add(const CheckBatch& checks, std::set<KeyId>* unstarted) {
     builder_.end_uses();
     Receipt receipt;
     receipt.first_seq = view_.next_seq();
@@ -113,10 +111,15 @@ Receipt CheckBatches::add(const CheckBatch& checks) {
     receipt.checks.verdicts.resize(checks.uses.size());
     for (const Withdrawal& withdrawal : checks.withdrawals) withdraw(checks.sender, withdrawal);
     const Digest slot = batch_slot(checks.sender, checks.tag);
-    if (const std::optional<IdempotencyRow> earlier = slot_row(slot)) {
+    const std::optional<IdempotencyRow> earlier = slot_row(slot);
+    const Circumstances given = circumstances();
+    if (!earlier) start_due_plans(checks, given.now, unstarted);
+    must_wait_ = has_missed();
+    if (must_wait_) return receipt;
+    if (earlier) {
         recall_checks(checks, *earlier, receipt.checks);
     } else if (!checks.uses.empty()) {
-        decide_checks(checks, slot, receipt.checks);
+        decide_checks(checks, slot, given, receipt.checks);
         decide_keyed_checks(checks, receipt.checks);
     }
     receipt.events = view_.next_seq() - receipt.first_seq;
@@ -134,7 +137,7 @@ std::optional<IdempotencyRow> CheckBatches::slot_row(const Digest& slot) const {
     return value ? decode_idempotency_row(*value) : std::nullopt;
 }
 
-void CheckBatches::seal_in_slot(Idempotency idempotency, Draft draft, Timestamp time) {
+void CheckBatches::seal_in_slot(Idempotency idempotency, std::span<Draft> drafts, Timestamp time) {
     const auto note = [&](const Digest& slot, const Digest& request, std::uint32_t shared) {
         auto& answered = builder_.answered_[slot];
         answered.request = request;
@@ -146,7 +149,7 @@ void CheckBatches::seal_in_slot(Idempotency idempotency, Draft draft, Timestamp 
     for (const SharedCheck& check : idempotency.checks) note(check.slot, check.request, ++shared);
     Submission submission;
     submission.idempotency = std::move(idempotency);
-    builder_.seal(submission, {&draft, 1}, time);
+    builder_.seal(submission, drafts, time);
 }
 
 // A lone check is smaller in an event of its own, and a retry must claim the earlier charge.
@@ -156,17 +159,36 @@ bool CheckBatches::may_share(const CheckBatch& checks, const Digest& slot,
            std::ranges::count(shared, slot, &SharedCheck::slot) == 0 && !slot_row(slot);
 }
 
-// The checks share one event. Any that don't fit, or may not share it, stay undecided.
-void CheckBatches::decide_checks(const CheckBatch& checks, const Digest& slot,
-                                 BatchVerdicts& result) {
-    BatchMark mark(checks.tag.number);
-    std::vector<SharedCheck> shared;
-    const Circumstances given = circumstances();
-    for (const auto& use : checks.uses)
-        if (use && given.now >= builder_.first_due_plan_) builder_.start_due_plans(*use, given.now);
+bool CheckBatches::has_missed() const {
+    return readings_ != nullptr && readings_->has_missed();
+}
+
+void CheckBatches::start_due_plans(const CheckBatch& checks, Timestamp now,
+                                   std::set<KeyId>* unstarted) {
+    postponed_.clear();
+    if (now < builder_.first_due_plan_) return;
+    // A sender of version 0.4.0 answers 503 once a check has stayed undecided for half a second.
+    if (!require_format(circumstances(), split_format)) unstarted = nullptr;
     for (std::size_t i = 0; i < checks.uses.size(); ++i) {
         const auto& use = checks.uses[i];
         if (!use) continue;
+        Readings none;
+        const Result<void> started =
+            builder_.start_due_plans(*use, now, unstarted ? &none : readings_);
+        if (started || !unstarted) continue;
+        postponed_.insert(i);
+        unstarted->insert(due_customers(view_, *use, now).front());
+    }
+}
+
+// The checks share one event. Any that don't fit, or may not share it, stay undecided.
+void CheckBatches::decide_checks(const CheckBatch& checks, const Digest& slot,
+                                 const Circumstances& given, BatchVerdicts& result) {
+    BatchMark mark(checks.tag.number);
+    std::vector<SharedCheck> shared;
+    for (std::size_t i = 0; i < checks.uses.size(); ++i) {
+        const auto& use = checks.uses[i];
+        if (!use || postponed_.contains(i)) continue;
         // A sender that named the slot could occupy those of other kinds of request.
         const Digest own_slot = use->idempotency ? check_slot(use->repeat_name) : Digest{};
         if (use->idempotency && !may_share(checks, own_slot, shared)) continue;
@@ -188,20 +210,22 @@ void CheckBatches::decide_checks(const CheckBatch& checks, const Digest& slot,
     Draft event = builder_.uses_ ? std::move(builder_.uses_->event) : event_without_rows();
     builder_.uses_.reset();
     result.event = view_.next_seq();
-    seal_in_slot({slot, mark.bytes(), std::move(shared)}, std::move(event), given.now);
+    seal_in_slot({slot, mark.bytes(), std::move(shared)}, {&event, 1}, given.now);
 }
 
 void CheckBatches::decide_keyed_checks(const CheckBatch& checks, BatchVerdicts& result) {
     for (std::size_t i = 0; i < checks.uses.size(); ++i) {
         const auto& use = checks.uses[i];
-        if (!use || !use->idempotency || result.verdicts[i].kind != VerdictKind::undecided)
+        if (!use || !use->idempotency || result.verdicts[i].kind != VerdictKind::undecided ||
+            postponed_.contains(i))
             continue;
         Submission submission;
         submission.command = *use;
         submission.idempotency = {check_slot(use->repeat_name), use->idempotency->request};
         if (all_nodes_know_claims())
             submission.request_id = std::to_string(claim_of(checks.sender, checks.tag, i));
-        const Result<Receipt> receipt = builder_.add(submission);
+        const Result<Receipt> receipt = builder_.add(submission, readings_);
+        if (has_missed()) return;  // its next plan has become due this moment
         EdgeVerdict& verdict = result.verdicts[i];
         verdict.kind = VerdictKind::mismatched;
         if (!receipt) continue;
@@ -263,9 +287,12 @@ void CheckBatches::refund(const Event& event, std::span<const UseRow> rows, cons
     const Circumstances given = circumstances();
     // After that time, the row of an earlier refund may be gone.
     if (event.envelope.time + BatchBuilder::idempotency_kept <= given.now) return;
+    const ReadWatch reads;
+    view_.answer_from(readings_);
     Result<Decision> decision = refund_check(given, rows);
-    if (decision && !decision->events.empty())
-        seal_in_slot({.slot = slot}, std::move(decision->events.front()), given.now);
+    view_.answer_from(nullptr);
+    if (decision && !decision->events.empty() && !reads.has_failed() && !has_missed())
+        seal_in_slot({.slot = slot}, decision->events, given.now);
 }
 
 // Like the last withdrawal, the refund ends all claims, so that a retry of the check pays again.
@@ -286,7 +313,7 @@ Result<Receipt> CheckBatches::refund_keyed(Submission refund, const KeyedCheck& 
     else if (!slot_row(slot) && charges < check_series_max && all_nodes_know_claims())
         slot = claims_slot(*charge, changes);
     refund.idempotency = Idempotency{.slot = slot};
-    return builder_.add(refund);
+    return builder_.add(refund, readings_);
 }
 
 std::optional<Digest> CheckBatches::claim(const Submission& retry) {
@@ -338,7 +365,8 @@ void CheckBatches::state_claims(const IdempotencyRow& charge, const Claims& clai
     for (const std::uint64_t one : claims) append_u64(bytes, one);
     Idempotency stated{.slot = claims_slot(charge, claim_rows(charge).size)};
     std::ranges::copy(bytes, stated.request.begin());
-    seal_in_slot(std::move(stated), event_without_rows(), builder_.now());
+    Draft event = event_without_rows();
+    seal_in_slot(std::move(stated), {&event, 1}, builder_.now());
 }
 
 // An older leader would serve a retry from a charge that is refunded.

@@ -6,8 +6,10 @@
 #include "ledger/policy/circumstances.hpp"
 #include "replication/commit/batch_builder.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -17,10 +19,15 @@ namespace keyledger { inline namespace replication {
 // overwritten, which `audit verify --derived` would report as damage, in released versions too.
 class CheckBatches {
 public:
-    explicit CheckBatches(BatchBuilder& builder)
-        : builder_(builder), view_(builder.growing_.view()) {}
+    // `readings` are as in BatchBuilder::add.
+    explicit CheckBatches(BatchBuilder& builder, Readings* readings = nullptr)
+        : builder_(builder), view_(builder.growing_.view()), readings_(readings) {}
 
-    Receipt add(const CheckBatch& checks);
+    // With `unstarted`, a check stays undecided if its customer's next plan is due and needs past
+    // usage. The caller must start the plans of the customers that it then finds there.
+    Receipt add(const CheckBatch& checks, std::set<KeyId>* unstarted = nullptr);
+    // Whether `add` has decided no check, and must be repeated once the readings are fetched.
+    bool must_wait() const { return must_wait_; }
     // For the retry of a check that was charged in its slot. If that charge was refunded, returns
     // the slot in which the retry must be decided again.
     std::optional<Digest> claim(const Submission& retry);
@@ -36,7 +43,10 @@ private:
         std::size_t size = 0;
     };
 
-    void decide_checks(const CheckBatch& checks, const Digest& slot, BatchVerdicts& result);
+    bool has_missed() const;
+    void start_due_plans(const CheckBatch& checks, Timestamp now, std::set<KeyId>* unstarted);
+    void decide_checks(const CheckBatch& checks, const Digest& slot, const Circumstances& given,
+                       BatchVerdicts& result);
     bool may_share(const CheckBatch& checks, const Digest& slot,
                    const std::vector<SharedCheck>& shared) const;
     void decide_keyed_checks(const CheckBatch& checks, BatchVerdicts& result);
@@ -54,12 +64,15 @@ private:
     // Null if it can't be read. The result lasts until the next call.
     const Event* event_at(std::uint64_t seq) const;
     std::optional<IdempotencyRow> slot_row(const Digest& slot) const;
-    void seal_in_slot(Idempotency idempotency, Draft draft, Timestamp time);
+    void seal_in_slot(Idempotency idempotency, std::span<Draft> drafts, Timestamp time);
     Circumstances circumstances() const { return {view_, anonymous_, builder_.now()}; }
 
     BatchBuilder& builder_;
     PendingView& view_;
+    Readings* readings_;
+    bool must_wait_ = false;
     const Submission anonymous_{};
+    std::set<std::size_t> postponed_;  // positions of the checks that wait for a next plan
 };
 
 }}  // namespace keyledger::replication

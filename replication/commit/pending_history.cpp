@@ -1,18 +1,17 @@
 #include "replication/commit/pending_history.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/policy/key_change.hpp"
+#include "ledger/policy/recount.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/stored/event_codec.hpp"
-#include "projections/history/former_quota.hpp"
 #include "projections/history/open_leases.hpp"
-#include "projections/history/spent_credits.hpp"
+#include "projections/history/running_period.hpp"
 #include "projections/history/stored_keys.hpp"
-#include "projections/history/unrefunded_units.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/statement_rows.hpp"
-#include "projections/tables/index_feed.hpp"
-#include "projections/tables/key_search.hpp"
+#include "replication/commit/readings.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -20,10 +19,12 @@
 namespace keyledger { inline namespace replication {
 namespace {
 
-UnitsQuestion all_units_of(const KeyState& key, Timestamp since) {
-    return {.key = key.id,
-            .since = std::max(since, bucket_start(key.created_at, BucketWidth::day)),
-            .enough = quota_limit_max};
+// Older formats state a recount as a return of this node.
+std::optional<QuotaReturned> as_return(const Event& event) {
+    if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) return *returned;
+    const auto* recounted = std::get_if<QuotaRecounted>(&event.body);
+    if (!recounted || !recounted->new_windows) return std::nullopt;
+    return QuotaReturned{.of_key = recounted->of_key, .holder = {.node = recount_node}};
 }
 
 // The newest first. A flush of checks can't wait for a repair, so this looks up one revision after
@@ -43,19 +44,14 @@ std::vector<KeyChanged> changes_after(const History& history, const KeyState& ke
 }  // namespace
 
 void PendingHistory::clear() {
-    departures_.clear();
+    recent_.clear();
     sealed_ = nullptr;
-    refunded_.clear();
     returned_.clear();
     posted_seq_ = 0;
 }
 
 void PendingHistory::note(const Event& event) {
-    if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
-        for (const UseRow& row : used->rows)
-            if (row.refunded > 0 && (row.billed || &row == &used->rows.front()))
-                refunded_[row.key] += row.refunded;
-    } else if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) {
+    if (const std::optional<QuotaReturned> returned = as_return(event)) {
         returned_.push_back(*returned);
     } else if (std::holds_alternative<StatementsPosted>(event.body)) {
         posted_seq_ = event.envelope.seq;
@@ -69,12 +65,6 @@ std::optional<Envelope> PendingHistory::envelope(std::uint64_t seq) const {
         seq <= tables_.applied() ? log_.read(seq) : std::nullopt;
     std::optional<Event> event = stored ? decode(stored->leaf, stored->personal) : std::nullopt;
     return event ? std::optional(std::move(event->envelope)) : std::nullopt;
-}
-
-std::optional<Timestamp> PendingHistory::former_quota(const KeyId& id, const QuotaLimit& quota,
-                                                      Timestamp start, std::uint64_t end) const {
-    const History history(log_, tables_.use_tail());
-    return find_former_quota(history, id, quota, start, std::min(end, tables_.next_seq()));
 }
 
 std::optional<std::vector<Event>> PendingHistory::life_cycle(const KeyId& id) const {
@@ -109,8 +99,28 @@ bool PendingHistory::bills_earlier_use(const KeyChanged& move) const {
     if (move.has(Setting::owner) || !move.after.account) return false;
     if (move.before.account && !is_shared_account(*view_.key(*move.before.account))) return false;
     const KeyState& account = *view_.key(*move.after.account);
-    return account.is_customer() && (account.settings.customer_since != account.created_at ||
-                                     (move.changed & limit_settings) != 0);
+    if (!account.is_customer()) return false;
+    if (account.settings.customer_since != account.created_at ||
+        (move.changed & limit_settings) != 0)
+        return true;
+    if (view_.formats().agreed < split_format) return false;
+    // Otherwise only the bill tells an adoption from a sign-up. It is the customer's first row.
+    const auto opens = [&](const Event& event) {
+        const auto* used = std::get_if<KeysUsed>(&event.body);
+        const UseRow* row = used && used->is_charge() ? &used->rows.front() : nullptr;
+        return row != nullptr && row->key == account.id && row->billed &&
+               row->billed->units > row->cost;
+    };
+    if (sealed_ && account.created_seq >= tables_.next_seq())
+        return std::ranges::any_of(*sealed_, opens, &SealedEvent::event);
+    const History history(log_, tables_.use_tail());
+    // A suspension may come before it.
+    return std::ranges::any_of(
+        history.key_events(account.id, account.created_seq + 1, 2, KeyEvents::with_uses),
+        [&](std::uint64_t seq) {
+            const std::optional<PastEvent> past = history.event(seq);
+            return past && opens(past->event);
+        });
 }
 
 // A change in this batch came after every check, because no node has seen it yet.
@@ -144,6 +154,24 @@ std::optional<QuotaLimit> PendingHistory::quota_at(const KeyId& id, Timestamp ti
     return quota;
 }
 
+std::optional<Timestamp> PendingHistory::joined_start(const KeyId& id, Timestamp boundary) const {
+    const KeyEntry* entry = tables_.find_key(id);
+    if (!entry) return {};
+    const KeyState committed = entry->state();
+    const QuotaLimit calendar = billing_calendar(*view_.key(id));
+    if (calendar == billing_calendar(committed))
+        return find_joined_start(History(log_, tables_.use_tail()), committed, boundary);
+    const std::optional<Timestamp> due = committed.settings.next_plan_at;
+    if (!sealed_ || !due || !is_short_period(*due, boundary)) return {};
+    const auto starts_calendar = [&](const SealedEvent& pending) {
+        const auto* changed = std::get_if<KeyChanged>(&pending.event.body);
+        return changed && changed->key == id && changed->effective_at &&
+               calendar ==
+                   billing_calendar(changed->quota_after(), committed.settings.billing_anchor);
+    };
+    return std::ranges::any_of(*sealed_, starts_calendar) ? due : std::nullopt;
+}
+
 bool PendingHistory::has_returned(const KeyId& id, const LeaseTag& run, std::uint64_t after) const {
     const auto is_of_run = [&](const QuotaReturned& returned) {
         return returned.of_key == id && returned.holder.is_same_run(run);
@@ -153,7 +181,7 @@ bool PendingHistory::has_returned(const KeyId& id, const LeaseTag& run, std::uin
          lease_events(log_, id, {after + 1, view_.next_seq()}, SIZE_MAX)) {
         const std::optional<PastEvent> read = history.event(seq);
         if (!read) return true;
-        const auto* returned = std::get_if<QuotaReturned>(&read->event.body);
+        const std::optional<QuotaReturned> returned = as_return(read->event);
         if (returned && is_of_run(*returned)) return true;
     }
     return std::ranges::any_of(returned_, is_of_run);
@@ -165,93 +193,42 @@ BookMarks PendingHistory::book_marks() const {
     return marks;
 }
 
-BilledUse PendingHistory::pending_use(const UnitsQuestion& question) const {
-    BilledUse sum;
+void PendingHistory::catch_up(Readings& readings) const {
     const std::uint64_t first = tables_.next_seq();
-    for (std::uint64_t seq = view_.use(question.key).last_seq; sealed_ && seq >= first;) {
-        const Event& event = sealed_->at(seq - first).event;
-        --seq;
-        const auto* used = std::get_if<KeysUsed>(&event.body);
-        if (!used) continue;
-        for (const UseRow& row : used->rows) {
-            if (row.key != question.key) continue;
-            seq = std::min(seq, row.prev_seq);
-            const bool is_charge =
-                used->is_charge() && &row == used->rows.data() && event.envelope.command_events > 0;
-            if (row.last < question.since || !(is_charge || row.is_valid_check())) continue;
-            sum.checks += row.count;
-            sum.units += row.cost;
-        }
+    const auto event_at = [&](std::uint64_t seq) -> const Event* {
+        if (seq >= first) return &(*sealed_)[seq - first].event;
+        std::optional<Event>& event = recent_[seq];
+        if (!event) event = logged_event(log_, seq);
+        return event ? &*event : nullptr;
+    };
+    readings.catch_up(first + (sealed_ ? sealed_->size() : 0), event_at);
+    if (readings.kept()) catch_up(*readings.kept());
+}
+
+void PendingHistory::answer_from(Readings* readings) {
+    readings_ = readings;
+    if (readings) catch_up(*readings);
+}
+
+std::optional<UnitsAnswer> PendingHistory::read_here(const UnitsQuestion& question) const {
+    constexpr int attempts = 8;  // by the last, the reading has grown to take in all units
+    Readings own;
+    std::optional<UnitsAnswer> answer = own.ask(question);
+    for (int attempt = 0; attempt < attempts && !answer; ++attempt) {
+        own.read(log_, tables_, tables_.next_seq());
+        catch_up(own);
+        answer = own.ask(question);
     }
-    return sum;
+    return answer;
 }
 
-std::uint64_t PendingHistory::allowed_checks(const UnitsQuestion& question) const {
-    return find_allowed_checks(History(log_, tables_.use_tail()), question) +
-           pending_use(question).checks;
-}
-
-std::uint64_t PendingHistory::unrefunded_units(const UnitsQuestion& question) const {
-    const KeyEntry* entry = tables_.find_key(question.key);
-    if (!entry) return 0;
-    if (question.in_account &&
-        entry->state().settings.account != view_.key(entry->id)->settings.account)
-        return 0;
-    const auto found = refunded_.find(question.key);
-    const std::uint64_t pending = found == refunded_.end() ? 0 : found->second;
-    UnitsQuestion wider = question;
-    wider.enough += pending;
-    const History history(log_, tables_.use_tail());
-    const bool is_plain_account = entry->record().is_account() && !entry->state().is_customer();
-    std::uint64_t units = is_plain_account
-                              ? find_unrefunded_charges(history, tables_.event_index(), wider)
-                              : find_unrefunded_units(history, wider);
-    // An opening bill is the last chance for the uses in this batch.
-    if (is_plain_account || question.with_owner) units += pending_use(question).units;
-    return std::min(units > pending ? units - pending : 0, question.enough);
-}
-
-std::uint64_t PendingHistory::units_of_members(const KeyState& account, Timestamp since) const {
-    const EventIndex& index = tables_.event_index();
-    const History history(log_, tables_.use_tail(), &index);
-    std::uint64_t sum = find_unrefunded_charges(
-        history, index, {.key = account.id, .since = since, .enough = quota_limit_max});
-    // Moves in this batch come after all recorded usage, so the committed members count.
-    KeyState member;
-    const WorkspaceEntry& workspace = tables_.find_key(account.id)->workspace;
-    any_place_with(tables_, workspace, account_term(account.id), [&](std::size_t place) {
-        const KeyEntry& entry = *workspace.keys[place];
-        entry.read(member);
-        if (member.settings.account != account.id || entry.use().total == 0) return false;
-        UnitsQuestion question = all_units_of(member, since);
-        question.in_account = member.seq != member.created_seq;
-        sum += find_unrefunded_units(history, question);
-        return false;
-    });
-    const std::uint32_t number = workspace_in_index(tables_, account.workspace);
-    Departures& departures =
-        departures_.try_emplace(account.workspace, log_, index, number, tables_.next_seq())
-            .first->second;
-    return sum + find_units_left_behind(history, departures.from(account, since), since);
-}
-
-UnitsSince PendingHistory::units_since(const KeyState& key, Timestamp since) const {
-    const KeyEntry* entry = tables_.find_key(key.id);
-    if (!entry) return {.is_behind = true};
-    const History history(log_, tables_.use_tail(), &tables_.event_index());
-    UnitsSince found{.units = find_unrefunded_units(history, all_units_of(key, since)),
-                     .is_behind = view_.use(key.id).total != entry->use().total};
-    if (key.origin == Origin::imported && key.created_at >= since) {
-        const std::optional<std::uint64_t> imported = find_imported_units(history, key);
-        found.units += imported.value_or(0);
-        found.is_behind |= !imported;
-    }
-    // Such an account has rows only for what the leader has taken from its quota.
-    if (key.is_account() && !key.is_customer())
-        found.units = std::max(found.units, units_of_members(key, since));
-    if (found.units > 0)
-        find_spent_credits(history, key.id, entry->use(), tables_.applied(), since, found);
-    return found;
+UnitsAnswer PendingHistory::units(const UnitsQuestion& question) const {
+    std::optional<UnitsAnswer> answer;
+    // A new payer has no past that would be worth a wait.
+    if (!readings_ || !tables_.find_key(question.key)) answer = read_here(question);
+    if (!answer && readings_) answer = readings_->ask(question);
+    if (!answer && !readings_) ReadWatch::note({"the usage can't be read before the next commit"});
+    return std::move(answer).value_or(UnitsAnswer{});
 }
 
 }}  // namespace keyledger::replication

@@ -155,7 +155,8 @@ void PendingView::apply_created(const Event& event, const KeyCreated& created, c
 
 void PendingView::apply_life_cycle(const Event& event, const KeyId& id, const Digest& leaf) {
     const auto* changed = std::get_if<KeyChanged>(&event.body);
-    if (changed && (changed->has(Setting::owner) || changed->has(Setting::account)))
+    if (changed && (changed->has(Setting::owner) || changed->has(Setting::account) ||
+                    changed->has(Setting::plan)))
         unindexed_.push_back(id);
     KeyState& state = const_cast<KeyState&>(*key(id));  // our own
     evolve(counting(id), state, event);
@@ -292,6 +293,7 @@ bool PendingView::any_candidate(std::string_view workspace, const Term& term,
         const KeySettings& settings = key(id)->settings;
         by_term_[{TermField::owner, tidied(settings.owner)}].insert(id);
         if (settings.account) by_term_[{TermField::account, to_text(*settings.account)}].insert(id);
+        if (!settings.plan.empty()) by_term_[{TermField::plan, settings.plan}].insert(id);
     }
     const std::set<KeyId> none;
     const auto found = by_term_.find({term.field, term.values.front()});
@@ -317,6 +319,14 @@ bool PendingView::any_key_of_owner(std::string_view workspace, std::string_view 
 bool PendingView::any_key_in(const KeyState& account, const KeyPredicate& holds) const {
     return any_candidate(account.workspace, account_term(account.id), [&](const KeyState& key) {
         return key.settings.account == account.id && holds(key);
+    });
+}
+
+bool PendingView::any_key_on_plan(std::string_view workspace, std::string_view slug,
+                                  const KeyPredicate& holds) const {
+    const Term term{TermField::plan, {std::string(slug)}};
+    return any_candidate(workspace, term, [&](const KeyState& key) {
+        return key.workspace == workspace && key.settings.plan == slug && holds(key);
     });
 }
 
@@ -358,9 +368,10 @@ void PendingView::each_person(const std::string& metadata,
 }
 
 // A key that the batch itself creates has no window yet: nobody can have used it.
-const RateCell* PendingView::rate_cell(const KeyId& id) const {
-    const KeyEntry* entry = tables_.find_key(id);
-    return entry ? &entry->rate : nullptr;
+RateCell* PendingView::rate_cell(const KeyId& id) const {
+    if (const KeyEntry* entry = tables_.find_key(id)) return &entry->rate;
+    const KeyEntry* entry = tables_.find_key(burst_id(id));
+    return entry ? &entry->burst() : nullptr;
 }
 
 bool PendingView::rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const {
@@ -375,12 +386,12 @@ std::uint32_t PendingView::rate_taken(const KeyId& id, const RateLimit& limit,
 }
 
 bool PendingView::take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
-    const RateCell* cell = rate_cell(id);
-    return !cell || const_cast<RateCell*>(cell)->take(limit, now).has_value();
+    RateCell* cell = rate_cell(id);
+    return !cell || cell->take(limit, now).has_value();
 }
 
 void PendingView::return_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
-    if (const KeyEntry* entry = tables_.find_key(id)) entry->rate.give_back(limit, now);
+    if (RateCell* cell = rate_cell(id)) cell->give_back(limit, now);
 }
 
 std::optional<Timestamp> PendingView::end_in_calendar(const QuotaLimit& quota,

@@ -49,6 +49,9 @@ public:
     // answer. It counts from now on.
     void count(const UseRow& row);
 
+    // As in PendingHistory.
+    void answer_from(Readings* readings) { history_.answer_from(readings); }
+
     // Where the next event of that stream goes on.
     StreamHead head(const Stream& stream) const;
     Timestamp ledger_time() const { return ledger_time_; }
@@ -75,6 +78,8 @@ public:
     bool any_key_of_owner(std::string_view workspace, std::string_view owner,
                           const KeyPredicate& holds) const override;
     bool any_key_in(const KeyState& account, const KeyPredicate& holds) const override;
+    bool any_key_on_plan(std::string_view workspace, std::string_view slug,
+                         const KeyPredicate& holds) const override;
     const KeyState* customer(std::string_view workspace, std::string_view owner) const override;
     bool has_customers() const override {
         return tables_.has_customers() || !new_customers_.empty();
@@ -118,7 +123,7 @@ private:
     void carry_leases(const Event& event);
     // Whether it has come through apply_last().
     bool is_sealed(const Event& event) const { return sealed_ && &sealed_->back().event == &event; }
-    const RateCell* rate_cell(const KeyId& id) const;
+    RateCell* rate_cell(const KeyId& id) const;
 
     const Tables& tables_;
     PendingHistory history_;
@@ -136,7 +141,7 @@ private:
     // Created keys that may not be in `keys_` yet, with the places of their events in `sealed_`.
     boost::unordered_flat_map<KeyId, std::size_t, KeyIdHash> unbuilt_;
     const std::vector<SealedEvent>* sealed_ = nullptr;
-    // Keys that got an owner or account here. The first search moves them to `by_term_`.
+    // Keys that got an owner, account or plan here. The first search moves them to `by_term_`.
     mutable std::vector<KeyId> unindexed_;
     mutable std::map<std::pair<TermField, std::string>, std::set<KeyId>> by_term_;
     std::multimap<std::string, KeyId, std::less<>> new_customers_;  // by owner

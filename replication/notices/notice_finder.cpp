@@ -113,6 +113,9 @@ void NoticeFinder::look_at(const Event& event, Timestamp now) {
         }
     } else if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) {
         look_at_quota(leased->of_key, seq);
+    } else if (const auto* recounted = std::get_if<QuotaRecounted>(&event.body)) {
+        // A payment spends nothing, and an unused quota of 0 only makes the key prepaid.
+        if (recounted->new_windows && recounted->spent > 0) look_at_quota(recounted->of_key, seq);
     } else if (const KeyId* id = key_of(event.body)) {
         if (const KeyEntry* entry = tables_.find_key(*id)) look_at_expiry(*entry, now);
         // A lower limit may be reached without any further use. A first quota of 0 only makes the

@@ -1,6 +1,7 @@
 #include "replication/notices/plan_keeper.hpp"
 
 #include "ledger/policy/recount.hpp"
+#include "ledger/values/ledger_format.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -49,7 +50,8 @@ bool PlanKeeper::recount_plans(const WorkspaceEntry& workspace, Timestamp now) {
             return false;
         Progress& progress = plans_[{workspace.number, plan.slug}];
         if (progress.seen_seq != plan.seq) find_change(workspace, plan, oldest, progress);
-        return recount_some(workspace, progress);
+        return recount_some(workspace, progress.recount) ||
+               recount_some(workspace, progress.payment);
     });
 }
 
@@ -58,23 +60,26 @@ void PlanKeeper::find_change(const WorkspaceEntry& workspace, const Plan& plan, 
     const std::uint64_t seen = std::exchange(progress.seen_seq, plan.seq);
     // The change itself has recounted a small plan. The margin is for users who have left since.
     const auto [keys, accounts] = workspace.plan_counts.of(plan.slug);
-    if (keys + accounts <= recounts_per_command_max / 2) return;
+    bool seeks_windows = keys + accounts > recounts_per_command_max / 2;
+    bool seeks_limit = accounts > 0 && tables_.formats()->agreed >= split_format;
+    if (!seeks_windows && !seeks_limit) return;
     const auto seqs = history_.plan_events(workspace.slug, plan.slug, plan.seq);
     for (auto seq = seqs.rbegin(); seq != seqs.rend() && *seq > seen; ++seq) {
         const std::optional<PastEvent> past = history_.event(*seq);
         const auto* set = past ? std::get_if<PlanSet>(&past->event.body) : nullptr;
         if (!set || past->event.envelope.time < oldest) return;
-        if (!moves_windows(*set)) continue;
-        progress.recount = RecountPlanUsers{{}, *set, *seq, past->event.envelope.time};
-        progress.place = 0;
-        return;
+        const RecountPlanUsers command{{}, *set, *seq, past->event.envelope.time};
+        if (moves_windows(*set) && std::exchange(seeks_windows, false))
+            progress.recount = {.command = command};
+        if (raises_limit(*set) && std::exchange(seeks_limit, false))
+            progress.payment = {.command = command, .only_debtors = true};
     }
 }
 
-bool PlanKeeper::recount_some(const WorkspaceEntry& workspace, Progress& progress) {
-    if (!progress.recount) return false;
-    RecountPlanUsers command = *progress.recount;
-    std::size_t place = progress.place;
+bool PlanKeeper::recount_some(const WorkspaceEntry& workspace, Scan& scan) {
+    if (!scan.command) return false;
+    RecountPlanUsers command = *scan.command;
+    std::size_t place = scan.place;
     const std::size_t end = std::min(workspace.keys.size(), place + plan_users_scanned_max);
     KeyState key;
     for (; place < end && std::ssize(command.keys) < recounts_per_command_max; ++place) {
@@ -82,7 +87,9 @@ bool PlanKeeper::recount_some(const WorkspaceEntry& workspace, Progress& progres
             const ReadGuard reading = tables_.read();
             const KeyEntry& entry = *workspace.keys[place];
             if (!entry.record().has_plan()) continue;
+            if (scan.only_debtors && entry.use().credits >= 0) continue;
             entry.read(key);
+            if (scan.only_debtors && !key.is_customer()) continue;
             if (!key.is_account() && entry.use().total == 0) continue;
         }
         if (key.settings.plan == command.change.slug &&
@@ -90,8 +97,8 @@ bool PlanKeeper::recount_some(const WorkspaceEntry& workspace, Progress& progres
             command.keys.push_back(key.id);
     }
     if (!command.keys.empty() && !commit_(std::move(command))) return false;
-    progress.place = place;
-    if (place == workspace.keys.size()) progress.recount.reset();
+    scan.place = place;
+    if (place == workspace.keys.size()) scan.command.reset();
     return true;
 }
 

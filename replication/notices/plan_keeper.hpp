@@ -1,6 +1,7 @@
 #pragma once
 // The leader's work on plans, in commands so small that checks fit in between: it starts the next
-// plans that no request has started yet, and recounts the users of a large plan with new windows.
+// plans that no request has started yet, recounts the users of a large plan with new windows, and
+// pays debts from a higher limit.
 
 #include "ledger/rules/command.hpp"
 #include "projections/history/history.hpp"
@@ -27,16 +28,20 @@ public:
     bool step(Timestamp now);
 
 private:
+    struct Scan {
+        std::optional<RecountPlanUsers> command{};
+        std::size_t place = 0;  // among the workspace's keys
+        bool only_debtors = false;
+    };
     struct Progress {
         std::uint64_t seen_seq = 0;  // of the plan's newest event
-        std::optional<RecountPlanUsers> recount{};
-        std::size_t place = 0;  // among the workspace's keys
+        Scan recount{}, payment{};
     };
 
     bool recount_plans(const WorkspaceEntry& workspace, Timestamp now);
     void find_change(const WorkspaceEntry& workspace, const Plan& plan, Timestamp oldest,
                      Progress& progress) const;
-    bool recount_some(const WorkspaceEntry& workspace, Progress& progress);
+    bool recount_some(const WorkspaceEntry& workspace, Scan& scan);
 
     const Tables& tables_;
     const History& history_;

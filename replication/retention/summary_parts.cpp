@@ -25,10 +25,11 @@ bool SummaryParts::has_changed(const KeyEntry& entry, std::uint64_t since) const
         if (use.total > 0 && (since == 0 || use.last_seq > since)) return true;
         KeyState key;
         entry.read(key);
-        const bool has_new_plan = key.plan.revision > 1 && key.plan.seq > since;
+        const bool may_be_recounted =
+            key.plan.revision > 1 || (key.revision > 1 && key.seq > since);
         // A key from the portal, which has an account, takes over another's count as a lease.
         const bool may_lease = key.quota() && (key.quota()->lease || key.settings.account);
-        if (!has_new_plan && !may_lease) return false;
+        if (!may_be_recounted && !may_lease) return false;
     }
     bool has_row = false;
     log_.rows(Family::history, history_row_key(entry.id, since), history_row_key(entry.id, no_end),
@@ -88,11 +89,10 @@ bool SummaryParts::mark_moves(const KeyId& key, std::vector<DayOfUse>& days) con
 // Rows that are written meanwhile may repeat uses of `newest`. Then only this key is read again: on
 // a large, busy ledger, the search for a whole part can take longer than from one write to the
 // next.
-std::vector<DayOfUse> SummaryParts::unstated_days(const KeyId& key, Timestamp until,
-                                                  std::chrono::days lateness,
-                                                  NewestUses& newest) const {
+StatedUse SummaryParts::unstated_days(const KeyId& key, Timestamp until, std::chrono::days lateness,
+                                      NewestUses& newest) const {
     for (;; newest = newest_uses()) {
-        std::vector<DayOfUse> days =
+        StatedUse days =
             history_.unstated_days(key, until, days_per_row_max,
                                    uses_of({&key, 1}, newest.blocks, newest.begin), lateness);
         if (use_rows_end(log_) == newest.begin) return days;
@@ -124,11 +124,10 @@ SummarizeUsage SummaryParts::next(const RetentionState& state, Timestamp now) co
         const KeyEntry& entry = tables_.keys()[place];
         if (!has_changed(entry, since)) continue;
         made.part.next = place + 1;
-        StatedUse row;
+        StatedUse row = unstated_days(entry.id, made.days_until, lateness, newest);
         row.key = entry.id;
         if (auto secrets = tables_.secret_uses().of(entry.id)) row.secrets = std::move(*secrets);
-        row.days = unstated_days(entry.id, made.days_until, lateness, newest);
-        const bool has_more_days = row.days.size() == days_per_row_max;
+        const bool has_more_days = row.days.size() + 2 * row.paid.size() >= days_per_row_max;
         if (!set_own_charges_apart(entry, row.days) || !mark_moves(entry.id, row.days))
             return {};  // which `decide` ignores
         bytes += stated_bytes(row);

@@ -29,8 +29,8 @@ private:
         std::uint64_t begin = 0;
     };
     NewestUses newest_uses() const;
-    std::vector<DayOfUse> unstated_days(const KeyId& key, Timestamp until,
-                                        std::chrono::days lateness, NewestUses& newest) const;
+    StatedUse unstated_days(const KeyId& key, Timestamp until, std::chrono::days lateness,
+                            NewestUses& newest) const;
     bool has_changed(const KeyEntry& entry, std::uint64_t since) const;
     bool mark_moves(const KeyId& key, std::vector<DayOfUse>& days) const;
     bool set_own_charges_apart(const KeyEntry& entry, std::vector<DayOfUse>& days) const;

@@ -2,12 +2,16 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/sha256.hpp"
+#include "ledger/base/unicode.hpp"
 #include "ledger/base/version.hpp"
 #include "ledger/log/read_watch.hpp"
 #include "replication/async/ledger_coroutines.hpp"
 #include "replication/cluster/passed_command.hpp"
 #include "replication/commit/check_batches.hpp"
+#include "replication/commit/due_customers.hpp"
+#include "replication/commit/readings.hpp"
 #include "replication/raft/node_identity.hpp"
+#include "replication/sequencer/history_readers.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -36,6 +40,9 @@ constexpr std::chrono::milliseconds congestion_pause{5};
 constexpr std::chrono::seconds room_looked_for_every{1};
 constexpr std::size_t events_freed_early = 1000;
 constexpr std::size_t long_import_keys = 250;
+// After so many, a command's answers are outdated again and again, and the ledger thread reads.
+constexpr int reading_rounds_max = 16;
+constexpr std::chrono::minutes checks_start_plans_for{1};
 
 // Refused while a disk is nearly full, to leave the room to changes of keys. Other nodes send their
 // uses again, and clients repeat a check that must be committed before its response.
@@ -63,6 +70,24 @@ bool is_overtaken(const Command& command, const Tables& tables) {
     }
     const auto* seal = std::get_if<SealStreamHeads>(&command);
     return seal != nullptr && seal->heads.at_seq < tables.sealed_at();
+}
+
+// Commands with the same subject keep their order, or an old change could undo a newer one. Checks,
+// refunds and revocations never wait for a change. A key's refunds share the reading of the first.
+std::string ordered_subject(const LedgerView& view, const Command& command) {
+    if (const auto* refund = std::get_if<RefundKey>(&command))
+        return to_text(refund->key) + " refund";
+    if (const auto* set = std::get_if<SetCustomer>(&command))
+        return set->workspace + " customer " + tidied(set->owner);
+    if (const auto* edit = std::get_if<ChangePlan>(&command))
+        return edit->workspace + " plan " + edit->slug;
+    const KeyState* key = nullptr;
+    if (const auto* change = std::get_if<ChangeKey>(&command)) key = view.key(change->key);
+    if (const auto* credit = std::get_if<CreditKey>(&command)) key = view.key(credit->key);
+    if (const auto* closing = std::get_if<CloseAccount>(&command)) key = view.key(closing->key);
+    if (!key) return {};
+    if (!key->is_customer()) return to_text(key->id);
+    return key->workspace + " customer " + tidied(key->settings.owner);
 }
 
 constexpr std::chrono::milliseconds retell_after{50};
@@ -98,10 +123,17 @@ Sequencer::Sequencer(asio::io_context& context, EventLog& log, CommitLog& commit
       flush_(context),
       retell_(context),
       last_words_(context),
-      last_snapshot_(newest_snapshot(log)) {}
+      last_snapshot_(newest_snapshot(log)),
+      kept_readings_(std::make_unique<Readings>()),
+      readers_(std::make_unique<HistoryReaders>(settings.history_threads)) {}
+
+Sequencer::~Sequencer() {
+    *reads_cancelled_ = true;
+}
 
 // One batch at a time; all that waits goes into it, except for long imports.
 asio::awaitable<void> Sequencer::run_turn() {
+    if (!commit_log_.may_decide()) cancel_reads();
     std::vector<Waiting> turn = take_queue();
     if (!commit_log_.may_decide()) {
         give_up(std::move(turn), {}, CommitOutcome::dropped);
@@ -110,6 +142,7 @@ asio::awaitable<void> Sequencer::run_turn() {
     put_imports_last(turn);
     std::vector<Submitted> answers = decide(turn);
     // Decided: every command has its events or its refusal; nothing has happened yet.
+    if (turn.empty() && builder_.events().empty()) co_return;  // all are parked
 
     const auto began = std::chrono::steady_clock::now();
     const CommitLog::Committed committed = co_await commit_log_.commit(builder_.growing());
@@ -117,6 +150,7 @@ asio::awaitable<void> Sequencer::run_turn() {
     const CommitOutcome outcome = *committed;
     if (outcome != CommitOutcome::committed) {
         builder_.drop();
+        cancel_reads();
         give_up(std::move(turn), std::move(answers), outcome);
         co_return;
     }
@@ -162,42 +196,151 @@ std::vector<Submitted> Sequencer::decide(std::vector<Waiting>& turn) {
     const DiskSpace disk = disks_().needed;
     builder_.clear(commit_log_.tree());
     builder_.set_disk(disk);
-    while (answers.size() < turn.size() && builder_.events().size() < settings_.batch_events_max &&
-           builder_.bytes() < settings_.batch_bytes_max) {
-        if (const auto& checks = turn[answers.size()].checks) {
-            if (disk.level >= DiskLevel::exhausted)
-                answers.emplace_back(Unavailable::queue_full);
-            else
-                answers.emplace_back(CheckBatches(builder_).add(*checks));
-            continue;
-        }
-        const Submission& next = *turn[answers.size()].submission;
-        const bool is_client = turn[answers.size()].asker == Asker::client;
-        if (is_client && waits_for_room(next.command, disk.level)) {
-            answers.emplace_back(Unavailable::queue_full);
-            continue;
-        }
-        if (is_overtaken(next.command, tables_)) {
-            answers.emplace_back(Unavailable::not_leading);
-            continue;
-        }
-        const ReadWatch reads;
-        Result<Receipt> receipt =
-            BatchBuilder::may_share(next) ? builder_.add_use(next) : builder_.add(next);
-        if (receipt) {
-            answers.emplace_back(std::move(*receipt));
-        } else if (reads.has_failed()) {
-            answers.emplace_back(Unavailable::queue_full);
-        } else {
-            answers.emplace_back(receipt.error());
-        }
+    kept_readings_->forget_stale(tables_.next_seq(), clock_.now());
+    auto next = turn.begin(), kept = next;
+    for (; next != turn.end() && builder_.events().size() < settings_.batch_events_max &&
+           builder_.bytes() < settings_.batch_bytes_max;
+         ++next) {
+        // In an empty batch, nothing can outdate what it reads.
+        if (next->rounds >= reading_rounds_max && !builder_.events().empty()) break;
+        std::optional<Submitted> answer = decide_one(*next, disk.level);
+        if (!answer) continue;
+        answers.push_back(std::move(*answer));
+        if (kept != next) *kept = std::move(*next);
+        ++kept;
     }
+    turn.erase(kept, next);
     for (const std::string& zone : builder_.growing().view().take_unknown_zones())
         logger_.warn("time_zone_unknown zone={} what=\"its windows end in UTC: install tzdata\"",
                      zone);
     builder_.end_uses();
+    // They take in the batch now, so that nobody has to read it back.
+    builder_.growing().view().answer_from(kept_readings_.get());
+    builder_.growing().view().answer_from(nullptr);
     put_back(turn, answers.size());
     return answers;
+}
+
+std::optional<Submitted> Sequencer::decide_one(Waiting& waiting, DiskLevel disk) {
+    const bool is_refund =
+        waiting.submission && std::holds_alternative<RefundKey>(waiting.submission->command);
+    Readings readings(is_refund ? kept_readings_.get() : nullptr);
+    if (waiting.readings) readings = std::move(*std::exchange(waiting.readings, nullptr));
+    Readings* from = may_park() && waiting.rounds < reading_rounds_max ? &readings : nullptr;
+    if (waiting.checks) {
+        if (disk >= DiskLevel::exhausted) return Unavailable::queue_full;
+        if (auto receipt = decide_checks(*waiting.checks, from)) return std::move(*receipt);
+        return park(waiting, std::move(readings));
+    }
+    const Submission& next = *waiting.submission;
+    const bool is_client = waiting.asker == Asker::client;
+    if (is_client && waits_for_room(next.command, disk)) return Unavailable::queue_full;
+    if (!parked_by_subject_.empty() && parked_by_subject_.contains(subject_of(waiting)))
+        return park(waiting, Readings());
+    if (is_overtaken(next.command, tables_)) return Unavailable::not_leading;
+    const ReadWatch reads;
+    Result<Receipt> receipt =
+        BatchBuilder::may_share(next) ? builder_.add_use(next, from) : builder_.add(next, from);
+    if (!receipt && readings.has_missed()) return park(waiting, std::move(readings));
+    if (is_refund) kept_readings_->keep(readings, clock_.now());
+    if (receipt) return std::move(*receipt);
+    if (reads.has_failed()) return Unavailable::queue_full;
+    return receipt.error();
+}
+
+// Nothing if the batch must be parked. That holds up its sender's other checks, so where it can, it
+// rather leaves some undecided, which the sender repeats.
+std::optional<Receipt> Sequencer::decide_checks(const CheckBatch& checks, Readings* readings) {
+    using Steady = std::chrono::steady_clock;
+    std::set<KeyId> unstarted;
+    const bool postpones = may_park() && Steady::now() >= checks_start_plans_until_;
+    CheckBatches batches(builder_, readings);
+    Receipt receipt = batches.add(checks, postpones ? &unstarted : nullptr);
+    if (batches.must_wait()) return std::nullopt;
+    for (const KeyId& customer : unstarted) {
+        if (parked_by_due_.contains({customer})) continue;
+        Submission start;
+        start.command = StartNextPlans{{customer}};
+        // A damaged file or a nearly full disk refuses this command, but must not stop checks.
+        submit_for_other(std::move(start), [this](const Submitted& result) {
+            const auto* why = std::get_if<Unavailable>(&result);
+            if (why ? *why == Unavailable::queue_full : std::holds_alternative<Rejection>(result))
+                checks_start_plans_until_ = Steady::now() + checks_start_plans_for;
+        });
+    }
+    return receipt;
+}
+
+// The node's own commands share one, because an overtaken flush would be dropped as a repeat.
+std::string Sequencer::subject_of(const Waiting& waiting) {
+    if (waiting.asker == Asker::sequencer) return "own";
+    if (waiting.checks) return {};
+    return ordered_subject(builder_.growing().view(), waiting.submission->command);
+}
+
+std::optional<Submitted> Sequencer::park(Waiting& waiting, Readings readings) {
+    // They have a bound of their own, so that they can't crowd checks out of the queue.
+    if (waiting.asker == Asker::client && parked_commands_ >= settings_.queue_max)
+        return Unavailable::queue_full;
+    const std::string subject = subject_of(waiting);
+    std::vector<KeyId> due;
+    ReadLane lane = ReadLane::others;
+    if (waiting.checks) {
+        lane = waiting.checks->uses.empty() ? ReadLane::refunds : ReadLane::next_plan;
+    } else {
+        const Command& command = waiting.submission->command;
+        const auto* start = std::get_if<StartNextPlans>(&command);
+        const Timestamp now = std::max(clock_.now(), tables_.ledger_time());
+        due = start ? start->customers : due_customers(builder_.growing().view(), command, now);
+        if (std::holds_alternative<RefundKey>(command)) lane = ReadLane::refunds;
+    }
+    std::ranges::sort(due);
+    due.erase(std::unique(due.begin(), due.end()), due.end());
+    // Commands that wait for the same next plans share one read.
+    std::uint64_t number = ++parkings_;
+    if (const auto earlier = parked_by_subject_.find(subject); earlier != parked_by_subject_.end())
+        number = earlier->second;
+    else if (!due.empty())
+        number = parked_by_due_.try_emplace(due, number).first->second;
+    ++parked_commands_;
+    Parking& parking = parked_[number];
+    if (!subject.empty() && parked_by_subject_.try_emplace(subject, number).second)
+        parking.subjects.push_back(subject);
+    Waiting& parked = parking.commands.emplace_back(std::move(waiting));
+    parked.readings.reset();  // nobody would keep them current behind another command
+    if (parking.commands.size() > 1) return std::nullopt;
+
+    if (due.size() == 1) lane = ReadLane::next_plan;
+    parking.due = std::move(due);
+    parked.readings = std::make_shared<Readings>(std::move(readings));
+    auto fetch = [this, number, asked = parked.readings, cancelled = reads_cancelled_] {
+        asked->fetch(log_, tables_, *cancelled);
+        asio::post(context_, [this, number] { resume(number); });
+    };
+    readers_->run(lane, ++parked.rounds, std::move(fetch));
+    return std::nullopt;
+}
+
+// They go first in the next turn, while their answers lack only a few events.
+void Sequencer::resume(std::uint64_t parking) {
+    auto found = parked_.extract(parking);
+    if (!found) return;
+    auto& [commands, due, subjects] = found.mapped();
+    parked_by_due_.erase(due);
+    for (const std::string& subject : subjects) parked_by_subject_.erase(subject);
+    parked_commands_ -= commands.size();
+    put_back(commands, 0);
+    work_.cancel();
+}
+
+// The answers are forgotten, since they may include events of a batch that came to nothing.
+void Sequencer::cancel_reads() {
+    *kept_readings_ = Readings();
+    if (!parked_.empty())
+        *std::exchange(reads_cancelled_, std::make_shared<std::atomic<bool>>()) = true;
+    while (!parked_.empty()) resume(parked_.rbegin()->first);
+    const std::scoped_lock lock(queue_mutex_);
+    for (Waiting& waiting : queue_) waiting.readings.reset();
 }
 
 // What did not fit goes first in the next turn.
@@ -232,7 +375,7 @@ void Sequencer::give_up(std::vector<Waiting> turn, std::vector<Submitted> answer
 bool Sequencer::has_work() {
     const bool own_turn = !aside_.empty() && commit_log_.may_decide();
     const std::scoped_lock lock(queue_mutex_);
-    counts_.queued = queue_.size() + aside_.size();
+    counts_.queued = queue_.size() + aside_.size() + parked_commands_;
     return own_turn || !queue_.empty();
 }
 
@@ -636,6 +779,7 @@ void Sequencer::stop() {
     asio::post(context_, [this] {
         if (stopping_) return;
         stopping_ = true;
+        cancel_reads();  // the stop must be the last event
         flush_.cancel();
         last_words_.expires_after(last_words_wait);
         last_words_.async_wait([this](const boost::system::error_code& ended) {

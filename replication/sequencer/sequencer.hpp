@@ -29,6 +29,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -38,6 +39,8 @@
 #include <vector>
 
 namespace keyledger { inline namespace replication {
+
+class HistoryReaders;
 
 struct SequencerSettings {
     std::size_t queue_max = 100'000;        // commands that wait; more are refused
@@ -51,6 +54,7 @@ struct SequencerSettings {
     std::uint64_t node = 0;
     std::uint32_t format = ledger_format_newest;  // up to which this node goes
     std::vector<NodeSetting> recorded{};
+    std::size_t history_threads = 0;  // for each ReadLane; 0: the ledger thread reads past usage
 };
 
 // Records the settings of a run once, however often it is submitted.
@@ -75,6 +79,9 @@ public:
               Tables& tables, UseBatcher& uses, const Clock& clock, Random& random,
               spdlog::logger& logger, std::function<void(const LogFault&)> on_fault,
               SequencerSettings settings);
+    Sequencer(const Sequencer&) = delete;
+    Sequencer& operator=(const Sequencer&) = delete;
+    ~Sequencer();
 
     // Hands what this node has to say to the one that leads; `told` is called once, on the ledger
     // thread, with whether it is in the ledger.
@@ -150,6 +157,14 @@ private:
         std::function<void(Submitted)> answer;
         Asker asker = Asker::client;
         std::unique_ptr<const CheckBatch> checks{};  // in place of a submission
+        std::shared_ptr<Readings> readings{};        // once it has been parked
+        int rounds = 0;                              // of reading
+    };
+    // The first command's questions are being read, and the others wait behind it.
+    struct Parking {
+        std::vector<Waiting> commands{};
+        std::vector<KeyId> due{};  // the customers whose next plans it starts
+        std::vector<std::string> subjects{};
     };
 
     // Takes `waiting`, or leaves it as it is and says why.
@@ -158,6 +173,16 @@ private:
     std::vector<Waiting> take_queue();
     void put_imports_last(std::vector<Waiting>& turn);
     std::vector<Submitted> decide(std::vector<Waiting>& turn);
+    // Nothing if it has parked the command.
+    std::optional<Submitted> decide_one(Waiting& waiting, DiskLevel disk);
+    std::optional<Receipt> decide_checks(const CheckBatch& checks, Readings* readings);
+    bool may_park() const { return settings_.history_threads > 0 && !stopping_; }
+    // Empty if the command may overtake all parked ones.
+    std::string subject_of(const Waiting& waiting);
+    // Takes `waiting`, or leaves it as it is and returns its refusal.
+    std::optional<Submitted> park(Waiting& waiting, Readings readings);
+    void resume(std::uint64_t parking);
+    void cancel_reads();
     void put_back(std::vector<Waiting>& turn, std::size_t decided);
     void give_up(std::vector<Waiting> turn, std::vector<Submitted> answers, CommitOutcome outcome);
     void tell_next();
@@ -239,6 +264,16 @@ private:
     std::optional<SnapshotWriter> snapshot_;
     std::optional<SnapshotScrubber> scrubber_;
     std::function<void()> scrubbed_;
+
+    std::map<std::uint64_t, Parking> parked_;  // by a rising number
+    std::map<std::vector<KeyId>, std::uint64_t> parked_by_due_;
+    std::map<std::string, std::uint64_t> parked_by_subject_;
+    std::uint64_t parkings_ = 0;
+    std::size_t parked_commands_ = 0;
+    std::chrono::steady_clock::time_point checks_start_plans_until_{};
+    std::shared_ptr<std::atomic<bool>> reads_cancelled_ = std::make_shared<std::atomic<bool>>();
+    std::unique_ptr<Readings> kept_readings_;  // of recent refunds
+    std::unique_ptr<HistoryReaders> readers_;  // last, so that its threads end first
 };
 
 }}  // namespace keyledger::replication

@@ -26,6 +26,7 @@ struct Case {
         Check made(asked);
         made.outcome = outcome;
         made.state = &state;
+        made.terms = KeyTerms(state);
         made.now = morning;
         if (rate) made.rate = &*rate;
         made.rate_remaining = rate_left;

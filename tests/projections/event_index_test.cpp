@@ -95,6 +95,7 @@ TEST_CASE("a list expires when a rule has removed its whole segment") {
     constexpr std::uint64_t end = events_per_segment;
     CHECK(expired(KeysUsed{}, {.uses_from = end}));
     CHECK(expired(QuotaLeased{}, {.uses_from = end}));
+    CHECK(expired(QuotaRecounted{}, {.uses_from = end}));
     CHECK(expired(HistoryRead{}, {.reads_from = end}));
     CHECK_FALSE(expired(KeysUsed{}, {.uses_from = end - 1, .reads_from = end}));
     CHECK_FALSE(expired(HistoryRead{}, {.uses_from = end, .reads_from = end - 1}));

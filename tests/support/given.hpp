@@ -87,16 +87,9 @@ private:
         return std::vector<Event>();
     }
     bool has_returned(const KeyId&, const LeaseTag&, std::uint64_t) const override { return true; }
+    std::optional<Timestamp> joined_start(const KeyId&, Timestamp) const override { return {}; }
     BookMarks book_marks() const override { return marks; }
-    std::uint64_t unrefunded_units(const UnitsQuestion&) const override { return 0; }
-    std::uint64_t allowed_checks(const UnitsQuestion&) const override { return 0; }
-    UnitsSince units_since(const KeyState&, Timestamp) const override {
-        return {.is_behind = true};
-    }
-    std::optional<Timestamp> former_quota(const KeyId&, const QuotaLimit&, Timestamp,
-                                          std::uint64_t) const override {
-        return {};
-    }
+    UnitsAnswer units(const UnitsQuestion&) const override { return {.lacks_import = true}; }
 };
 
 // Decides commands and makes their events as the sequencer does, a batch for each.

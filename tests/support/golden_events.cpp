@@ -319,6 +319,67 @@ WorkspaceDocument migrated_document() {
     return migrated;
 }
 
+WorkspaceDocument document_with_free_tests() {
+    WorkspaceDocument generous = document();
+    generous.environments.back().is_free = true;
+    return generous;
+}
+
+KeysUsed split_refund() {
+    KeysUsed refund = billed_refund();
+    refund.rows.front().billed = BilledUse{"live", 0, 0, 4, 5, true, -3, -2};
+    refund.rows.front().used_at = at("2026-11-20T10:00:00Z");
+    return refund;
+}
+
+KeyChanged debt_put_to_rest() {
+    KeyChanged fact;
+    fact.key = key;
+    fact.resting_debt = 30;
+    return fact;
+}
+
+UsageSummarized split_summary() {
+    UsageSummarized summary = summarized();
+    const Timestamp day = at("2026-11-20T00:00:00Z");
+    summary.rows.front().paid = {{day, {"", {}, true, 7, 0, 0}},
+                                 {day, {"live", at("2026-11-19T00:00:00Z"), false, 1, 2, -3}}};
+    return summary;
+}
+
+StatementsPosted split_statements() {
+    StatementsPosted posted = posted_statements();
+    Statement& statement = posted.statements.front().statement;
+    const Timestamp upgraded = at("2026-11-15T00:00:00Z");
+    statement.sums.lines = {{"live", 50, -6, "pro", 20, 10, -1, -2}, {"live", 9, 0, "trial", 3, 4}};
+    statement.plan_since = upgraded;
+    statement.earlier_plans = {{"trial", statement.from, upgraded, 2, {9, 3, 4}}};
+    statement.status = KeyStatus::expired;
+    BookTerms& terms = posted.books.front().terms;
+    terms.has_split = terms.is_suspended = true;
+    terms.expires_at = at("2027-01-01T00:00:00Z");
+    return posted;
+}
+
+KeysUsed moved_refund() {
+    KeysUsed refund = split_refund();
+    UseRow unbilled = refund.rows.front();
+    unbilled.billed.reset();
+    unbilled.credits_spent = -7;
+    unbilled.debt_refunded = 8;
+    refund.rows.front().billed->refunded_to = "test";
+    refund.rows.push_back(unbilled);
+    return refund;
+}
+
+StatementsPosted statements_with_moved_refund() {
+    StatementsPosted posted = split_statements();
+    StatementLine& line = posted.statements.front().statement.sums.lines.front();
+    line.cost_moved = -4;
+    line.adjusted_moved = 5;
+    return posted;
+}
+
 constexpr std::uint64_t golden_edge = 7801255862106112;
 
 EdgeGroupSet group_set() {
@@ -536,6 +597,16 @@ std::vector<Event> golden_events() {
         full(WorkspaceCreated{migrated_document()}),
         full(FormatRaised{.later_format = 6}),
         shared_checks(),
+        full(WorkspaceCreated{document_with_free_tests()}),
+        full(QuotaRecounted{key, 1'796'083'200'000, 100, 290, 0, 210, true}),
+        full(QuotaRecounted{.of_key = key, .spent = 5, .debt = 30}),
+        full(split_refund()),
+        full(debt_put_to_rest()),
+        full(split_summary()),
+        full(split_statements()),
+        full(KeyCredited{.key = key, .units = 50, .spent = 30}),
+        full(moved_refund()),
+        full(statements_with_moved_refund()),
     };
 }
 

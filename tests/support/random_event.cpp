@@ -119,8 +119,7 @@ public:
         drawn.name = text();
         drawn.prefix = text();
         drawn.environments = several([&] {
-            return Environment{
-                .name = text(), .tag = text(), .rate_limit = maybe([&] { return rate_limit(); })};
+            return Environment{text(), text(), maybe([&] { return rate_limit(); }), coin()};
         });
         drawn.scopes = several([&] { return ScopeEntry{.name = text(), .description = text()}; });
         drawn.empty_scopes = one_of(EmptyScopes::all);
@@ -172,6 +171,17 @@ public:
         if (drawn.overdrawn && coin()) drawn.excess = u64();
         if (coin()) drawn.unrestored = number<std::uint32_t>();
         if (coin()) drawn.billed = {drawn.scope, u64(), u64(), drawn.count, drawn.spent};
+        if (!drawn.billed && coin()) {
+            drawn.credits_spent = i64();
+            drawn.debt_refunded = i64();
+        }
+        if (drawn.billed && coin()) {
+            drawn.billed->has_split = true;
+            drawn.billed->from_credits = i64();
+            drawn.billed->overage = i64();
+            drawn.billed->refunded_to = drawn.scope;
+            drawn.used_at = time();
+        }
         return drawn;
     }
 
@@ -196,6 +206,7 @@ public:
     }
     void fill(KeyScoped& fact) { fact = {.key = key(), .before = texts(), .after = texts()}; }
     void fill(KeyChanged& fact) {
+        if (coin()) fact.resting_debt = u64();
         fact.key = key();
         fact.changed = draw<std::uint32_t>(engine_, 0, (1U << settings_count) - 1);
         fact.before = settings();
@@ -221,7 +232,7 @@ public:
     void fill(KeyResumed& fact) { fact.key = key(); }
     void fill(KeyRevoked& fact) { fact.key = key(); }
     void fill(KeyRehashed& fact) { fact = {key(), bytes<32>(), bytes<32>()}; }
-    void fill(KeyCredited& fact) { fact = {key(), u64(), u64()}; }
+    void fill(KeyCredited& fact) { fact = {key(), u64(), u64(), u64()}; }
     void fill(KeysUsed& fact) {
         fact.flush = {.node = u64(), .boot = u64(), .number = u64()};
         fact.rows = several([&] { return row(); });
@@ -274,6 +285,8 @@ public:
 
     void fill(QuotaReturned& fact) { fact = {key(), lease_tag(), u64(), u64()}; }
 
+    void fill(QuotaRecounted& fact) { fact = {key(), i64(), u64(), u64(), u64(), u64(), coin()}; }
+
     void fill(RetentionSet& fact) {
         fact = {.uses = Duration(i64()), .reads = Duration(i64()), .needs_archive = coin()};
     }
@@ -303,6 +316,10 @@ public:
                             .count = u64(),
                             .cost = u64(),
                             .excess = u64()};
+        });
+        row.paid = several([&] {
+            return PaidDay{Timestamp(std::chrono::days(number<std::uint16_t>())),
+                           {text(), time(), coin(), i64(), i64(), i64()}};
         });
         return row;
     }
@@ -404,15 +421,26 @@ public:
     }
     void fill(StatementsPosted& fact) {
         const auto terms = [&] { return StatementTerms{text(), text(), i64()}; };
-        const auto line = [&] { return StatementLine{text(), i64(), i64()}; };
+        const auto line = [&] {
+            StatementLine drawn{text(), i64(), i64(), text(), i64(), i64(), i64(), i64(), i64()};
+            drawn.adjusted_moved = i64();
+            return drawn;
+        };
+        const auto moment = [&] { return maybe([&] { return time(); }); };
+        const auto span = [&] {
+            return PlanSpan{text(), time(), time(), i64(), {i64(), i64(), i64()}};
+        };
         const auto statement = [&] {
             const StatementSums sums{i64(), i64(), i64(), i64(), several(line)};
-            return Statement{time(), time(), u64() % 2 == 1, terms(), sums};
+            Statement drawn{time(), time(), coin(), terms(), sums, moment(), several(span)};
+            drawn.status = one_of(KeyStatus::pending);
+            return drawn;
         };
         fact = {u64(), u64()};
         fact.statements = several([&] { return FinalStatement{{bytes<16>()}, 1, statement()}; });
         fact.books = several([&] {
-            const BookTerms next{CalendarUnit::year, 317, u64() % 2 == 1, terms()};
+            BookTerms next{CalendarUnit::year, 317, coin(), terms(), coin(), coin()};
+            next.expires_at = moment();
             return CustomerBook{{bytes<16>()}, time(), u64(), next, several(statement)};
         });
     }

@@ -8,7 +8,7 @@
 #include "ledger/base/sha256.hpp"
 #include "ledger/rules/quota.hpp"
 #include "ledger/values/calendar.hpp"
-#include "projections/history/unrefunded_units.hpp"
+#include "projections/usage/units_reading.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -80,7 +80,7 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door, KeyId key,
     bool is_recorded = false;
     const auto look = [&] {
         is_recorded = std::ranges::all_of(late.questions, [&](const UnitsQuestion& question) {
-            return find_unrefunded_units(door.history(), question) == question.enough;
+            return find_units(door.history().log(), door.tables(), question) == question.enough;
         });
     };
     while (std::chrono::steady_clock::now() < deadline) {
@@ -91,6 +91,12 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door, KeyId key,
         pause.expires_after(late_checks_poll);
         co_await pause.async_wait(asio::use_awaitable);
     }
+}
+
+bool is_free_key(const Tables& tables, const KeyId& id) {
+    const ReadGuard reading = tables.read();
+    const KeyEntry* entry = tables.find_key(id);
+    return entry && terms_in(tables, *entry, entry->state()).is_free;
 }
 
 void write_charged_quota(JsonWriter& writer, const AdminDoor& door, const UseRow& row,
@@ -116,7 +122,8 @@ std::string charge_result(const AdminDoor& door, const Billing& asked, std::uint
     if (!charge || !charge->is_charge() || !key) return {};
     std::string body;
     JsonWriter writer(body);
-    writer.begin_object().field("keyId", to_text(id)).field("cost", asked.cost);
+    writer.begin_object().field("keyId", to_text(id));
+    writer.field("cost", is_refund ? asked.cost : charge->rows.front().cost);
     if (is_refund) writer.field("refunded", charge->rows.front().refunded);
     write_charged_quota(writer, door, charge->rows.front(), seq);
     if (const std::optional<KeyId>& account = key->state.settings.account) {
@@ -187,6 +194,7 @@ ChangeOrProblem charge_key(AdminDoor& door, Exchange& exchange, KeyId key) {
 ChangeOrProblem refund_key(AdminDoor& door, PendingRefunds& pending, Exchange& exchange,
                            KeyId key) {
     AdminChange change = TRY(bill_key<RefundKey>(door, exchange, key));
+    if (is_free_key(door.tables(), key)) return change;  // no units are on their way
     const auto ticket =
         std::make_shared<PendingRefunds::Ticket>(pending, std::get<RefundKey>(change.command));
     change.prepare = [&door, key, ticket] { return wait_for_late_checks(door, key, *ticket); };

@@ -222,7 +222,8 @@ std::uint64_t EventSearch::whole_from() const {
         return asks_for_type(filter_, type_name(body));
     };
     const bool has_uses = is_asked(KeysUsed{}) || is_asked(QuotaLeased{}) ||
-                          is_asked(QuotaReturned{}) || is_asked(UsageReported{});
+                          is_asked(QuotaReturned{}) || is_asked(UsageReported{}) ||
+                          is_asked(QuotaRecounted{});
     std::uint64_t whole_from = 0;
     if (has_uses && !filter_.actor && filter_.format.checks != ShownChecks::none)
         whole_from = retention->removal(Details::uses).until;

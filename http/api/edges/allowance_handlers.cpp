@@ -155,11 +155,14 @@ std::optional<EdgeCaller> AllowanceHandlers::require_running(Exchange& exchange)
 
 RateGrant AllowanceHandlers::draw(const EdgeCaller& caller, const RateDraw& asked) {
     const ReadGuard reading = tables_.read();
-    const KeyEntry* entry = tables_.find_key(asked.key);
+    const KeyEntry* named = tables_.find_key(asked.key);
+    const KeyEntry* entry = named ? named : tables_.find_key(burst_id(asked.key));
     if (!is_key_of_group(caller, entry)) return {};
     const KeyState key = entry->state();
-    const std::optional<RateLimit> rate = rate_limit_of(tables_, *entry, key);
-    return rate ? pools_.draw(asked, *rate, entry->rate, door_.now()) : RateGrant{};
+    const KeyTerms terms = terms_in(tables_, *entry, key);
+    const RateLimit* rate = named ? terms.rate : terms.burst;
+    if (!rate) return {};
+    return pools_.draw(asked, *rate, named ? entry->rate : entry->burst(), door_.now());
 }
 
 void AllowanceHandlers::respond(Exchange& exchange, const EdgeCaller& caller, LimitsAnswer answer,

@@ -51,7 +51,7 @@ struct Listing {
 
 bool is_listed(const Listing& listing, const ListedKey& key) {
     const Timestamp at = listing.query.moment.at;
-    return listing.request.activity.matches(key, listing.health, at) &&
+    return listing.request.activity.matches(key, listing.health) &&
            listing.filter.matches(key.state, key.use, listing.workspace, at) &&
            !(listing.unused_period && listing.unused_period->last(key.state.id, key.use)) &&
            (!listing.used_period || listing.used_period->is_in_use(key.state.id, key.use));

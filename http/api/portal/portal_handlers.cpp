@@ -112,13 +112,16 @@ void write_ignored_limits(JsonWriter& writer, const OwnerBounds& bounds) {
 
 void write_environments(JsonWriter& writer, const WorkspaceDocument& workspace,
                         const OwnerBounds& bounds) {
+    std::vector<std::string> free_names;
     writer.key("environments").begin_array();
     for (const Environment& environment : workspace.environments) {
         const auto& allowed = bounds.environments;
-        if (allowed.empty() || std::ranges::find(allowed, environment.name) != allowed.end())
-            writer.value(environment.name);
+        if (!allowed.empty() && std::ranges::count(allowed, environment.name) == 0) continue;
+        writer.value(environment.name);
+        if (environment.is_free) free_names.push_back(environment.name);
     }
     writer.end_array();
+    if (!free_names.empty()) write_texts(writer.key("freeEnvironments"), free_names);
 }
 
 // What the customer may give a key: of the workspace's scopes those that the session covers, or

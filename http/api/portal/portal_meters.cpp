@@ -2,9 +2,12 @@
 
 #include "ledger/base/unicode.hpp"
 #include "ledger/rules/billing_period.hpp"
+#include "ledger/rules/key_terms.hpp"
+#include "ledger/rules/statement_sums.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/running_period.hpp"
 #include "projections/indexes/index_rows.hpp"
+#include "projections/statements/statement_search.hpp"
 #include "projections/tables/key_search.hpp"
 
 #include <algorithm>
@@ -16,6 +19,14 @@ constexpr std::size_t meters_shown_max = 4, meter_names_max = 3, meter_records_p
 
 bool has_meter(const KeyState& record) {
     return record.quota() || !record.settings.plan.empty();
+}
+
+// A session that names an account or resources is for one part of the owner's business.
+bool reaches_whole_environment(const OwnerBounds& bounds, const std::string& name) {
+    return !bounds.account &&
+           (bounds.resources.empty() ||
+            std::ranges::count(bounds.resources, std::optional<Resource>()) > 0) &&
+           (bounds.environments.empty() || std::ranges::count(bounds.environments, name) > 0);
 }
 
 }  // namespace
@@ -30,7 +41,8 @@ std::optional<PastKey> portal_customer(const AdminDoor& door, const WorkspaceSta
     if (const KeyEntry* found = tables.find_customer(entry, bounds.owner)) {
         customer.state = found->state();
         customer.use = found->use();
-        anticipate_next_plan(customer.state, customer.use, workspace.plans, door.now());
+        anticipate_next_plan(customer.state, customer.use, workspace.plans, door.now(),
+                             tables.formats()->agreed);
         return customer;
     }
     if (workspace.document.default_plan.empty()) return {};
@@ -46,6 +58,7 @@ std::optional<PastKey> portal_customer(const AdminDoor& door, const WorkspaceSta
 bool PortalMeters::read_more() {
     const OwnerBounds& bounds = *session_.bound_owner;
     if (bounds.is_owner_erased) return false;
+    if (!unread_) read_paid();
     const Tables& tables = door_.tables();
     const WorkspaceEntry& entry = tables.workspace(workspace_.document.slug);
     const ReadGuard reading = tables.read();
@@ -61,6 +74,29 @@ bool PortalMeters::read_more() {
     return !unread_->empty();
 }
 
+// Customers revoke leaked keys on this page, so it does without books that are behind or damaged.
+void PortalMeters::read_paid() {
+    OpenBooks* open_books = door_.history().books();
+    if (!open_books || !open_books->has_caught_up()) return;
+    // Without a quota, a session learns nothing of what the keys beyond its bounds have used.
+    if (!customer_ || !customer_->state.quota()) return;
+    // The statement says more than the balance, which may be that of one day.
+    for (const Environment& one : workspace_.document.environments)
+        if (!one.is_free && !reaches_whole_environment(*session_.bound_owner, one.name)) return;
+    const Timestamp now = door_.now();
+    const StatementQuestion question{.workspace = workspace_.document.slug,
+                                     .customer = customer_->state.id,
+                                     .kind = StatementQuestion::Kind::at_time,
+                                     .time = now,
+                                     .now = now};
+    open_books->view(question.workspace, [&](const OpenBooks::View& books) {
+        StatementSearch search(door_.history().log(), door_.tables(), question, books);
+        if (!search.go_on(books) || search.found().empty()) return;
+        const Statement& statement = search.found().front().statement;
+        if (statement.plan_since) paid_ = total_of_lines(statement.sums).used();
+    });
+}
+
 std::optional<KeyState> PortalMeters::metered_account(const std::optional<KeyId>& id) const {
     const KeyEntry* entry = id ? door_.tables().find_key(*id) : nullptr;
     if (!entry || customer_) return {};
@@ -74,13 +110,7 @@ std::optional<KeyState> PortalMeters::metered_account(const std::optional<KeyId>
 void PortalMeters::add(const KeyState& record) {
     const OwnerBounds& bounds = *session_.bound_owner;
     if (record.is_account()) {
-        const auto& allowed = bounds.environments;
-        // A session that names an account or resources is for one part of the owner's business.
-        const bool is_in_reach =
-            !bounds.account &&
-            (bounds.resources.empty() ||
-             std::ranges::count(bounds.resources, std::optional<Resource>()) > 0) &&
-            (allowed.empty() || std::ranges::count(allowed, record.environment) > 0);
+        const bool is_in_reach = reaches_whole_environment(bounds, record.environment);
         if (is_in_reach && tidied(record.settings.owner) == bounds.owner &&
             !is_shared_account(record) && metered_account(record.id))
             of_accounts_.emplace(record.id, Users{});
@@ -89,16 +119,19 @@ void PortalMeters::add(const KeyState& record) {
     if (sight_of(session_, workspace_.document, record) != Sight::visible ||
         has_ended(record, door_.now()))
         return;
+    const KeyTerms terms(record, workspace_.document);
     const auto join = [&](Users& users) {
+        if (terms.is_free) return;
         if (++users.count <= meter_names_max) users.names.push_back(record.settings.name);
     };
     if (customer_) {
         join(of_customer_);
-        if (record.quota() && !customer_->state.quota()) join(of_keys_[record.id]);
+        if (terms.quota && !customer_->state.quota()) join(of_keys_[record.id]);
         return;
     }
     const std::optional<KeyState> account = metered_account(record.settings.account);
     if (account) join(of_accounts_[account->id]);
+    if (terms.is_free) return;
     if (account ? record.quota() && !account->quota() : has_meter(record))
         join(of_keys_[record.id]);
 }
@@ -111,11 +144,19 @@ std::string_view PortalMeters::plan_name(const std::string& slug) const {
 void PortalMeters::write_customer(JsonWriter& writer) const {
     const KeyState& customer = customer_->state;
     const KeySettings& settings = customer.settings;
-    writer.begin_object().field("status", to_text(status_of(customer, door_.now())));
+    writer.begin_object().field("status", to_text(KeyTerms(customer).status(door_.now())));
     write_text_or_null(writer.key("plan"), plan_name(settings.plan));
     write_text_or_null(writer.key("nextPlan"), plan_name(settings.next_plan));
     writer.field("nextPlanAt", settings.next_plan_at).field("expiresAt", settings.expires_at);
     write_rate_limit(writer.key("keyRateLimit"), customer.plan.key_rate_limit);
+    writer.key("paid");
+    if (paid_) {
+        writer.begin_object().field("fromPlan", units_from_plan(*paid_));
+        writer.field("fromCredits", paid_->from_credits).field("overage", paid_->overage);
+        writer.end_object();
+    } else {
+        writer.value(nullptr);
+    }
     const std::optional<PastKey> stored = door_.past().key_at(customer.id, no_end);
     const CalendarPeriod period = running_period(door_.history(), stored ? stored->state : customer,
                                                  workspace_.plans, door_.now());

@@ -3,6 +3,7 @@
 
 #include "http/door/admin_door.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/rules/statement_facts.hpp"
 
 #include <cstddef>
 #include <map>
@@ -40,6 +41,7 @@ private:
     };
     using Meters = std::map<KeyId, Users>;
 
+    void read_paid();
     void add(const KeyState& record);
     std::optional<KeyState> metered_account(const std::optional<KeyId>& id) const;
     void write_meter(JsonWriter& writer, const PastKey& found, const Users& users) const;
@@ -50,6 +52,7 @@ private:
     const Authority& session_;
     const WorkspaceState& workspace_;
     std::optional<PastKey> customer_;
+    std::optional<BookedUnits> paid_;  // in the customer's current period
     Users of_customer_;
     std::optional<std::vector<std::size_t>> unread_;  // places in the workspace
     Meters of_accounts_, of_keys_;

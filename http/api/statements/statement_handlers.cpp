@@ -73,6 +73,8 @@ private:
     void write_more(const OpenBooks::View& books) {
         is_cut_ = !search_->go_on(books);
         if (is_cut_) return;
+        constexpr std::size_t usual_statement_bytes = 900;
+        piece_.reserve(search_->found().size() * usual_statement_bytes);
         for (const FoundStatement& found : search_->found()) writer_.add(piece_, found);
         if (!search_->is_finished()) return;
         const bool has_cursor = question_.kind == StatementQuestion::Kind::ended_after;

@@ -25,7 +25,9 @@ void StatementWriter::add(std::string& out, const FoundStatement& found) {
             .field("from", from)
             .field("until", until)
             .end_object();
-    writer.end_array().field("final", found.is_final).end_object();
+    writer.end_array().field("final", found.is_final);
+    write_statement_split(writer, found.statement);
+    writer.end_object();
 }
 
 void StatementWriter::finish(std::string& out, std::uint64_t seq,

@@ -4,8 +4,8 @@
 #include "ledger/base/unicode.hpp"
 #include "ledger/rules/quota.hpp"
 #include "projections/export/value_json.hpp"
-#include "projections/history/refusal_search.hpp"
 #include "projections/lists/key_health.hpp"
+#include "projections/usage/refusal_search.hpp"
 
 #include <algorithm>
 #include <array>

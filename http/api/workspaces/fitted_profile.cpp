@@ -28,8 +28,13 @@ void remove_portal_options(WorkspaceDocument& document) {
                   [](const auto& text) { return text.first.find(':') != std::string::npos; });
 }
 
+void remove_free_marks(WorkspaceDocument& document) {
+    for (Environment& environment : document.environments) environment.is_free = false;
+}
+
 // Every field of a workspace that the oldest format lacks.
 constexpr auto later_fields = std::to_array<LaterField>({
+    {"free environments", free_environments_format, remove_free_marks},
     {"tokenFrom", token_from_format, remove_later_field<&WorkspaceDocument::token_from>},
     {"resourceScopes", resource_scopes_format,
      remove_later_field<&WorkspaceDocument::resource_scopes>},

@@ -29,6 +29,19 @@ void read_environment(Members& members, Environment& environment) {
     environment.name = read_identifier(members.required("name"));
     environment.tag = members.required("tag").shaped(is_tag, FieldProblem::not_a_tag);
     environment.rate_limit = read_rate_limit(members.optional("rateLimit"));
+    environment.is_free = members.optional("free").boolean();
+}
+
+// A change replaces the whole list, and a client that doesn't know `free` must not start to bill.
+void keep_free_environments(const JsonValue& body, const WorkspaceDocument& before,
+                            WorkspaceDocument& after) {
+    const JsonValue* stated = body.find("environments");
+    if (!stated || stated->items.size() != after.environments.size()) return;
+    for (std::size_t i = 0; i < stated->items.size(); ++i) {
+        Environment& environment = after.environments[i];
+        const Environment* old = find_environment(before, environment.name);
+        if (old && !stated->items[i].find("free")) environment.is_free = old->is_free;
+    }
 }
 
 void read_scope_entry(Members& members, ScopeEntry& entry) {
@@ -197,6 +210,7 @@ Parsed<WorkspaceBody> parse_workspace_patch(std::string_view body, const Workspa
             if (!document) return;
             merge_patch(*document, patch);
             read_workspace(*document, faults, into);
+            keep_free_environments(patch, current.document, into.document);
         });
 }
 
@@ -209,6 +223,7 @@ Parsed<WorkspaceBody> parse_workspace_replacement(std::string_view body,
             if (const JsonValue* slug = json.find(slug_field)) document.items.push_back(*slug);
             read_workspace(document, faults, into);
             into.document.slug = current.document.slug;
+            keep_free_environments(document, current.document, into.document);
         });
 }
 

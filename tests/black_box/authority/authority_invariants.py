@@ -168,7 +168,7 @@ def other_events(step):
     for event in step.events:
         if event["actor"]["kind"] == "system" or KEY_ID.fullmatch(event["stream"]):
             continue
-        if event["type"] in ("QuotaLeased", "QuotaReturned") and any(
+        if event["type"] in ("QuotaLeased", "QuotaReturned", "QuotaRecounted") and any(
             not before and after["id"] == event["data"]["keyId"] for before, after in step.changes
         ):
             continue  # the opening count of a new key, which CustomerLimits judges by spending
@@ -238,6 +238,8 @@ def needs_no_authority(model, step, before, after):
     changed = differences(before, after)
     if not step.events_of(after) and changed <= ERASABLE:
         return True
+    if not changed and all("restingDebt" in event["data"] for event in step.events_of(after)):
+        return True  # a plan's new window has set a debt aside
     if (after["workspace"], after.get("plan")) in step.plans:  # billing_invariants judges these
         return not step.events_of(after) and changed <= set(LIMITS)
     shown = {one.hint for one in step.shown if one.key == after["id"] and one.kind != "derived"}

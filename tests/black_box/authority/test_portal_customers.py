@@ -1,6 +1,7 @@
 """A portal session follows its customer, whatever it names and whenever it was opened."""
 
 from harness.cases import seconds_of
+from harness.program import eventually
 
 from authority.test_portal_limits import OWNER, Customer
 from authority.test_portal_replacements import HOURLY, PlansCase
@@ -101,6 +102,30 @@ class Sessions(CustomerPortalCase):
         self.assertEqual([meter["quota"]["remaining"] for meter in page["meters"]], [26])
         self.assertNotRegex(str(page), "Slow payer|key_")
         self.assertNotIn("customer", self.page(Customer(self, self.home, "other")))
+
+    def test_a_customer_with_a_quota_sees_how_the_period_was_paid(self):
+        self.put(plan="free")
+        self.do("credit", units=7)
+        self.do("charge", cost=20)
+        user = self.user()
+        paid = eventually(lambda: self.page(user)["customer"]["paid"])
+        self.assertEqual(paid, {"fromPlan": 10, "fromCredits": 7, "overage": 3})
+        for bounds in ({"environments": ["test"]}, {"resources": [{"kind": "agent", "id": "a"}]}):
+            self.assertIsNone(self.page(self.user(**bounds))["customer"]["paid"])
+        self.put(plan=None)
+        self.assertIsNone(self.page(user)["customer"]["paid"])
+
+    def test_free_keys_are_on_no_meter_and_only_the_sessions_environments_are_named(self):
+        environments = self.expect(self.root.get(self.base))["environments"]
+        marked = [one | {"free": one["name"] == "test"} for one in environments]
+        self.expect(self.root.patch(self.base, {"environments": marked}))
+        self.put()
+        self.owned(name="paying")
+        self.owned(environment="test", quota={"limit": 5})
+        page = self.page(self.user())
+        self.assertEqual(page["freeEnvironments"], ["test"])
+        self.assertEqual([meter["keyNames"] for meter in page["meters"]], [["paying"]])
+        self.assertNotIn("freeEnvironments", self.page(self.user(environments=["live"])))
 
 
 class Keys(CustomerPortalCase):

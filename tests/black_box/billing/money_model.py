@@ -12,6 +12,7 @@ import dataclasses
 import datetime
 
 from harness.cases import seconds_of
+from harness.moved_clock import HOUR
 from limits.billing_model import Quota
 
 
@@ -47,8 +48,10 @@ class Customer:
     billing_day: datetime.date
     own_limit: int | None = None
     next_plan: Plan | None = None
+    joined: tuple[float, Quota] | None = None  # the start of a short period, and its calendar
     is_blocked: bool = False
     credits: int = 0
+    old_refunds: int = 0  # units from before the previous period, whose credits stay spent
     units: list[Unit] = dataclasses.field(default_factory=list)
     entries: list[Entry] = dataclasses.field(default_factory=list)
     final: dict[str, dict] = dataclasses.field(default_factory=dict)
@@ -66,8 +69,27 @@ class Customer:
         quota = self.quota or Quota(0, "month", start=self.billing_day)
         return dataclasses.replace(quota, window="month") if quota.window == "day" else quota
 
+    def start_next_plan(self, time: float) -> None:
+        self.plan, self.next_plan = self.next_plan or self.plan, None
+        if self.calendar.boundary(time, 1) <= time + 26 * HOUR:
+            self.joined = time, self.calendar
+
+    def note_calendar(self) -> None:
+        if self.joined and not self.joined[1].has_windows_of(self.calendar):
+            self.joined = None
+
+    def bounds(self, quota: Quota, time: float) -> tuple[float, float]:
+        start, end = quota.boundary(time, -1), quota.boundary(time, 1)
+        if not self.joined or not self.joined[1].has_windows_of(quota):
+            return start, end
+        since = self.joined[0]
+        until = quota.boundary(quota.boundary(since, 1), 1)
+        if time < since:
+            return start, min(end, since)
+        return (since, until) if time < until else (start, end)
+
     def in_window(self, time):
-        start, end = ((self.quota or self.calendar).boundary(time, step) for step in (-1, 1))
+        start, end = self.bounds(self.quota or self.calendar, time)
         return [unit for unit in self.units if start <= unit.time < end]
 
     def must_be_served(self, cost, now):
@@ -97,6 +119,16 @@ class Customer:
             f"{self.owner} got {overdrawn} units beyond {self.quota}"
         )
 
+    def refund(self, count: int, credits: int, now: float) -> None:
+        """`credits` came back, as the statements say."""
+        window = self.in_window(now)
+        gone = sorted(self.units, key=lambda unit: -unit.time)[:count]
+        for _ in gone:
+            self.give_back(now)
+        self.credits += min(max(credits, 0), sum(unit not in window for unit in gone))
+        previous = self.bounds(self.calendar, self.bounds(self.calendar, now)[0] - 1)[0]
+        self.old_refunds += sum(unit.time < previous for unit in gone)
+
     def give_back(self, now):
         """The newest unit counts as never used, so the credit that it cost comes back."""
         window = self.in_window(now)
@@ -122,6 +154,28 @@ class Customer:
         for statement, (start, end) in zip(statements, periods, strict=True):
             entries = [entry for entry in self.entries if start <= entry.time < end]
             assert stated(statement) == added_up(entries), (statement, added_up(entries), entries)
+            assert_adds_up(statement)
+        for name in ("fromPlan", "fromCredits", "overage"):
+            assert min(by_environment(statements, name).values(), default=0) >= 0, statements
+
+
+def assert_adds_up(statement: dict) -> None:
+    split = "fromPlan", "fromCredits", "overage"
+    used = [line for line in statement["lines"] if not line["adjustment"]]
+    for name in ("cost", *split):
+        for parts in (used, statement["plans"]):
+            assert sum(part[name] for part in parts) == statement[name], statement
+            assert all(part[name] >= 0 for part in parts), statement
+    due = sum(line[name] for line in statement["lines"] for name in split)
+    assert due == statement["cost"] + statement["adjustments"], statement
+
+
+def by_environment(statements: list[dict], name: str) -> collections.Counter:
+    sums: collections.Counter = collections.Counter()
+    for statement in statements:
+        for line in statement["lines"]:
+            sums[line["environment"]] += line[name]
+    return sums
 
 
 def stated(statement):

@@ -15,7 +15,7 @@ from limits.test_billing_model import QUARTER, ZONES, random_day
 from limits.test_overdraft_charges import ReportSteps
 from retention import aged_ledger as aged
 
-from billing.money_model import Customer, Entry, Plan, added_up, stated
+from billing.money_model import Customer, Entry, Plan, added_up, by_environment, stated
 
 STEPS = {
     "check": 30,
@@ -100,6 +100,8 @@ class Years(ReportSteps, LimitCase):
         customer = self.dice.choice(self.customers)
         self.story.append(f"{rfc3339(self.clock.now())} {customer.owner} {step}")
         getattr(self, step)(customer)
+        for each in self.customers:
+            each.note_calendar()
         # Each step has a millisecond of its own, so that its time says which period it is in.
         wait_past(time.time() + 0.001)
 
@@ -238,13 +240,19 @@ class Years(ReportSteps, LimitCase):
         key, path = self.payer_of(customer)
         cost = self.dice.randint(1, 8)
         self.tell(path[-4:], cost)
+        before = self.statements(customer)
         refunded = self.expect(self.root.post(f"{path}:refund", {"cost": cost}))["refunded"]
         self.assertEqual(refunded, min(cost, key.units if key else cost, len(customer.units)))
         now = self.clock.now()
         self.seen["late refund"] += refunded > len(customer.in_window(now))
-        for _ in range(refunded):
-            customer.give_back(now)
+        after = self.statements(customer)
+        taken = list((by_environment(before, "cost") - by_environment(after, "cost")).elements())
+        self.assertEqual(len(taken), refunded)
+        prepaid = [by_environment(each, "fromCredits").total() for each in (before, after)]
+        customer.refund(refunded, prepaid[0] - prepaid[1], now)
         if key:
+            had = by_environment(before, "cost")[key.environment]
+            self.assertEqual(taken.count(key.environment), min(refunded, had))
             key.units -= refunded
         customer.entries.append(Entry(now, key and key.environment, corrected=-refunded))
 
@@ -300,8 +308,9 @@ class Years(ReportSteps, LimitCase):
         now = self.clock.now()
         moment = max(moment, now + QUARTER) // QUARTER * QUARTER
         for customer in self.customers:
-            if customer.next_plan and customer.calendar.boundary(now, 1) <= moment:
-                customer.plan, customer.next_plan = customer.next_plan, None
+            end = customer.bounds(customer.calendar, now)[1]
+            if customer.next_plan and end <= moment:
+                customer.start_next_plan(end)
         self.clock.move_past(moment)
         self.pages = self.pages if moment < now + HOUR else []
 
@@ -341,7 +350,7 @@ class Years(ReportSteps, LimitCase):
             self.report(row)
             self.tell(customer.owner, rfc3339(used_at))
             now = self.clock.now()
-            is_current = used_at >= (customer.quota or customer.calendar).boundary(now, -1)
+            is_current = used_at >= customer.bounds(customer.quota or customer.calendar, now)[0]
             customer.pay(row.cost, used_at, may_use_credits=is_current)
             key.units += row.cost * (used_at > key.joined)
             entry = Entry(used_at, key.environment, checks=1, used=row.cost)
@@ -358,7 +367,12 @@ class Years(ReportSteps, LimitCase):
             statements = self.statements(customer)
             customer.audit(statements)
             self.assertIn(statements[0], everybody)
-            end = customer.calendar.boundary(self.clock.now(), 1)
+            if quota := self.expect(self.root.get(self.path(customer)))["limits"]["quota"]:
+                bought = sum(one["credits"] for one in statements)
+                spent = by_environment(statements, "fromCredits").total()
+                lost = bought - spent - max(quota.get("credits", 0), 0)
+                self.assertIn(lost, range(customer.old_refunds + 1))
+            end = customer.bounds(customer.calendar, self.clock.now())[1]
             current = statements[0]["until"], statements[0]["plan"]
             self.assertEqual(current, (rfc3339(end), customer.plan.slug))
 

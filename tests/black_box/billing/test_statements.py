@@ -239,6 +239,11 @@ class Lasting(StatementCase, reports.StandInCase):
             pick(ada[1:] + bo[1:], "cost", "adjustmentsByEnvironment", "allowed", "final"),
             [(111, {"live": 6}, 2, False), (0, {"live": 6}, 2, True)],
         )
+        self.assertEqual(
+            pick(ada + bo, "status", "fromPlan"),
+            [("active", 6), ("active", 111), ("closed", 6), ("closed", 0)],
+        )
+        self.assertEqual(pick(bo[1]["lines"], "adjustment", "fromPlan"), [(True, 6)])
         gaps = pick(self.events("UsageGap"), "seq")
         self.assertEqual(pick(ada[1]["gaps"], "seq"), gaps)
         self.assertEqual(pick(bo[1]["gaps"], "seq")[0], gaps[0])

@@ -267,6 +267,14 @@ class InThePortal(HorneroCase):
                 self.assertEqual((left, reset % 60), (told - 1, 0))
                 (self.assertLess if home == "dev" else self.assertEqual)(told, limit)
 
+    def test_development_keys_are_free(self):
+        portal = self.sign_up(quota={"limit": 20, "window": "month"})
+        dev, live = (portal.create(environment=home)["token"] for home in ("dev", "production"))
+        for token in [dev] * 20 + [live] * 20:
+            self.allowed(self.ask("-", token))
+        self.assertEqual(self.ask("-", live).status, 429)
+        self.allowed(self.ask("-", dev))
+
     def test_a_renewal_does_not_reset_the_limit(self):
         portal = self.sign_up(keyRateLimit={"limit": 1, "window": "1m"})
         self.clock.begin_window(60)

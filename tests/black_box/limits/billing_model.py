@@ -13,6 +13,7 @@ import zoneinfo
 
 WEEKDAYS = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"]
 DEFAULT_START = datetime.date(2001, 1, 1)  # a Monday
+WINDOWS = ["day", "week", "month", "year", None]  # shortest first
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,8 +78,11 @@ class Payer:
         self.credits_spent = []  # (time, units), negative for a refund
         self.now = 0
         self.last_quota = None
-        self.quota_since = 0  # when it last got a quota after having none
-        self.former_quotas = []  # (quota, `quota_since` at that time, until when it held)
+        self.quota_since = 0  # from when its quota has counted, if its window began before
+        self.limited_since = 0  # when it last got a quota after having none
+        self.former_quotas = []  # (quota, these two at that time, until when it held)
+        self.resting, self.rests_since = 0, 0  # the debt of a former quota without a window
+        self.left_in_debt = False
 
     @property
     def quota(self):
@@ -92,13 +96,17 @@ class Payer:
             self.units = []
         self.end = self.quota.boundary(now, 1) if self.quota else math.inf
         old, new, self.now = self.last_quota, self.quota, now
-        if old and new and not old.has_windows_of(new):
-            self.recount(new.boundary(now, -1), old.boundary(now, -1))
-        if old and old != new:
-            self.former_quotas.append((old, self.quota_since, now))
-        if new and not old:
-            self.quota_since = now
-            self.restore(new.boundary(now, -1))
+        if not (old and new and old.has_windows_of(new)):
+            self.quota_since = max(self.quota_since, old.boundary(now, -1)) if old else now
+            if old:
+                self.former_quotas.append((old, self.quota_since, self.limited_since, now))
+            else:
+                self.limited_since = now
+            if old and not old.window:
+                self.resting, self.rests_since = self.give_back(self.units.count("debt")), now
+                self.left_in_debt = self.resting > 0
+            if new:
+                self.recount(old, new)
         self.last_quota = new
 
     def used_since(self, start):
@@ -108,27 +116,56 @@ class Payer:
         paid = sum(units for time, units in self.credits_spent if time >= start)
         return min(max(paid, 0), self.used_since(start))
 
-    def restore(self, start):
-        """A quota that returns within its window counts all use since it first held in there."""
-        if self.own and not self.own.window:
-            return
-        for quota, since, until in self.former_quotas:
-            if until >= start and quota.has_windows_of(self.quota):
-                start = max(start, since)
-                self.units = ["limit"] * (self.used_since(start) - self.paid_since(start))
-                return
+    def restore(self, old: Quota | None, new: Quota) -> bool:
+        """A quota keeps its use after none, with a debt, or in an account's shorter window."""
+        if self.own and not self.own.window and not old:
+            self.resting = 0
+            return False
+        if old and WINDOWS.index(old.window) >= WINDOWS.index(new.window):
+            return False
+        for quota, since, limited_since, until in self.former_quotas[:: -1 if old else 1]:
+            if until >= new.boundary(self.now, -1) and quota.has_windows_of(new):
+                has_counted_on = isinstance(self, Account) and until >= self.quota_since
+                if old and not has_counted_on and (new.window or not self.left_in_debt):
+                    return False
+                self.quota_since = min(self.quota_since, since if old else limited_since)
+                return True
+        return False
 
-    def recount(self, start, old_start):
-        """Drops the use from before the new window, which never makes the count grow."""
-        if start <= old_start:
+    def recount(self, old: Quota | None, new: Quota) -> None:
+        """Any other quota only drops the use from before its window."""
+        is_restored = self.restore(old, new)
+        start = new.boundary(self.now, -1)
+        self.quota_since = max(self.quota_since, start)
+        is_later = old and start > old.boundary(self.now, -1)
+        start = self.quota_since if is_restored else start
+        if not is_restored and not is_later:
             return
-        used, paid = self.used_since(start), self.paid_since(start)
+        paid, owed = self.paid_since(start), self.units.count("debt")
+        earlier = max(self.used_since(start) - self.used_since(self.rests_since), 0)
+        used = max(self.used_since(start) - paid - min(self.resting, earlier), 0)
+        counted = self.units.count("limit")
         beyond = [unit for unit in self.units if unit != "limit"]
-        owed = min(beyond.count("debt"), used - paid)
-        if len(beyond) > paid + owed:
-            self.units = ["limit"] * (used - paid)
+        refundable = ["credit"] * paid if old and is_restored else []
+        if is_later and len(beyond) > paid + min(owed, used):
+            self.units = refundable + ["limit"] * used
+        elif is_restored:
+            counted = max(used - owed, 0 if is_later else counted)
+            self.units = ["debt"] * owed + refundable + ["limit"] * counted
         else:
-            self.units = beyond + ["limit"] * min(used - paid - owed, self.units.count("limit"))
+            self.units = beyond + ["limit"] * min(used - owed, counted)
+        if self.resting and not new.window:
+            self.pay(self.give_back(self.units.count("debt")) + self.resting)
+            self.resting = 0
+
+    def not_resting(self, units: int, times: list[float]) -> int:
+        earlier = sum(time < self.rests_since for time in times[::-1][:units])
+        return units - min(earlier, self.resting)
+
+    def forget(self, time: float) -> None:
+        self.used.remove(time)
+        if self.resting and time < self.rests_since:
+            self.resting -= 1
 
     def set_billing_day(self, day):
         old, self.billing_day = self.billing_day, day
@@ -187,12 +224,13 @@ class Payer:
         own, shared = min(cost, self.usage), 0
         if self.account and self.account.quota:
             own = own if self.quota else min(own, len(self.in_account))
-            shared = self.account.give_back(min(own, self.used_in_window(self.account, now)))
+            shared = min(own, self.used_in_window(self.account, now))
+            shared = self.account.give_back(self.account.not_resting(shared, self.in_account))
+        self.give_back(self.not_resting(self.restorable(own, now), self.refundable()))
         for time in self.in_account[::-1][:own] if self.account else ():
-            self.account.used.remove(time)
+            self.account.forget(time)
         for time in self.refundable()[::-1][:own]:
-            self.used.remove(time)
-        self.give_back(self.restorable(own, now))
+            self.forget(time)
         self.usage -= own
         del self.in_account[max(len(self.in_account) - own, 0) :]
         return own, shared

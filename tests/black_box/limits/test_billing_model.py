@@ -77,7 +77,6 @@ class Counts(LimitCase):
     arguments = (*LimitCase.arguments, "--snapshot-every-events", "25")
 
     def begin_round(self):
-        """Keys stay young, because the bound on a refund is exact only for their newest events."""
         self.home, self.refunds, self.trail = self.workspace(), [], []
         self.plans = [Plan(slug, random_quota(self.dice)) for slug in ("free", "pro")]
         for plan in self.plans:

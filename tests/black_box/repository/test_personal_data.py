@@ -36,7 +36,8 @@ DECLARED = {
         ResourceScopes.kind ResourceScopes.scopes
         TokenPlace.header TokenPlace.scheme TokenPlace.query
         ErrorDialect.contentType ErrorDialect.body NamedText.name NamedText.text
-        StatementTerms.plan StatementLine.environment
+        StatementTerms.plan StatementLine.environment StatementLine.plan PlanSpan.plan
+        PaidDay.environment UseRow.refundedTo
         EdgeGroupSet.workspaces ReviewOpened.environment ReviewOpened.scope
         ReviewedGrant.scopes ReviewedGrant.workspace ReviewedGrant.unknown
         PlanSet.slug PlanTerms.name Settings.plan Settings.nextPlan
@@ -52,7 +53,7 @@ IMPERSONAL = """Event.previous KeyCreated.digest KeyCreated.hint KeyCreated.oldH
     DayOfUse StatedRun ErasedKey ErasedValue KeyRef EventSeq Moment RateLimit OlderWebhookSecret
     EdgeGroupSet.token OlderEdgeToken.digest EdgeStarted.publicKey EdgeStarted.version EdgeStopped
     StatementsPosted FinalStatement CustomerBook Statement StatementTerms.timeZone
-    QuotaOverride.timeZone FormatRaised SettingsStated
+    QuotaOverride.timeZone FormatRaised SettingsStated QuotaRecounted
     RequestAnswered.method RequestAnswered.route RequestAnswered.cause RequestAnswered.credential
     UsageReported ReportHeader.rows ReportHeader.signatureR ReportHeader.signatureS FeedSealed
     ReviewOpened.root ReviewListed KeyRevision ReviewDecided KeyDecision ReviewClosed

@@ -305,6 +305,15 @@ class KeysCompare(MovedClockCase):
             left = [self.document(one)["quota"]["remaining"] for one in (account, refunded.id)]
             self.assertEqual(left, [133, 6])
 
+    def test_units_that_a_free_key_cant_take_are_not_reported_as_billed(self) -> None:
+        key = self.key(self.home)
+        self.back_up()
+        self.act(key.id, "charge", {"cost": 7})
+        self.restore()
+        self.command("workspaces", "update", self.home, "--free", "live")
+        billing = "keys", "compare", "--with", self.export, "--bill", "--yes"
+        self.assertIn("still lacks a charge of 7", self.command(*billing, code=CONFLICT).stderr)
+
     def test_no_customer_is_billed_for_a_balance_or_for_another_customer(self) -> None:
         home = f"/v1/workspaces/{self.home}"
         for owner in ("bo", "cy"):

@@ -69,6 +69,8 @@ class Customers(TerminalCase):
         self.assertIn("not final", printed.stderr)
         (row,) = csv.DictReader(io.StringIO(printed.stdout))
         self.assertEqual((row["name"], row["cost"], row["cost.live"]), ('\'=1+1,"é"', "5", "0"))
+        self.assertEqual(list(row).index("cost.live"), 17)
+        self.assertEqual(list(row.values())[-7:], ["5", "0", "0", "active", "0", "0", "0"])
         excel = run_command(
             [BINARY, *current, "--excel"],
             env=environment_of(self.environment()),
@@ -104,6 +106,23 @@ class DamagedStatements(StandInCase):
             ran = run_program(*STATEMENTS, "-o", "json", environment=self.environment)
             if (ran.returncode, ran.stdout) != (1, ""):
                 self.assertEqual(json.loads(ran.stdout), json.loads(text)["items"])
+
+    def test_csv_splits_the_adjustments_unless_the_server_does_not(self) -> None:
+        line = {"adjustment": True, "fromPlan": 1, "fromCredits": -4, "overage": 2}
+        split = STATEMENT | {"lines": [line, line, line | {"adjustment": False}]}
+        self.serve((200, {}, {"items": [split, STATEMENT], "count": 2}))
+        _, *rows = csv.reader(io.StringIO(self.cli(*STATEMENTS, "-o", "csv").stdout))
+        self.assertEqual([row[-3:] for row in rows], [["2", "-8", "4"], ["", "", ""]])
+
+    def test_the_table_keeps_its_columns_and_ends_with_the_name(self) -> None:
+        split = STATEMENT | {"fromCredits": 5, "overage": 2, "status": "active", "lines": []}
+        self.serve((200, {}, {"items": [split], "count": 1}))
+        titles = self.cli(*STATEMENTS, "-o", "table").stdout.splitlines()[0].split()
+        self.assertEqual(titles[5:], ["COST", "ADJUSTMENTS", "FINAL", "NAME"])
+
+    def test_the_help_offers_csv(self) -> None:
+        for words in (("statements", "list"), ("customers", "statements")):
+            self.assertIn("json, ndjson, csv or table", run_program("help", *words).stdout)
 
     def test_gaps_are_a_warning(self):
         self.serve(

@@ -40,6 +40,8 @@ class HeldToFormat5(TerminalCase):
     def test_it_stays_there_when_the_limit_is_lifted(self) -> None:
         self.server.arguments = []
         self.restart()
+        created = self.cli("workspaces", "create", "--profile", "horneross")
+        self.assertIn("without its free environments, which needs ledger format 6", created.stderr)
         self.assertEqual(format_of(self.server), 5)
         self.assertNotRegex(self.cli("doctor").stdout, "warn +audit trail|ledger upgrade")
 

@@ -160,6 +160,14 @@ class ReleasedLedger:
         ledger.arguments.append("--rebuild")
         self.assert_answers(ledger.start(), self.answers)
 
+    def test_after_the_move_to_format_6_it_gives_the_same_answers(self) -> None:
+        ledger = self.ledger(self.stopped).start()
+        self.assertEqual(ledger.ask("POST", "/v1/ledger:upgrade", {"format": 6})["format"], 6)
+        self.assert_reads(ledger, self.answers)
+        ledger.arguments.append("--rebuild")
+        ledger.restart()
+        self.assert_answers(ledger, self.answers)
+
     def test_its_backup_is_restored(self):
         ledger = self.ledger()
         source = ("--from", self.kept / "backup", "--log-key", self.stopped / "log.key")

@@ -1,5 +1,6 @@
 #include "ledger/rules/judge.hpp"
 
+#include "ledger/rules/key_terms.hpp"
 #include "tests/support/given.hpp"
 
 #include <catch2/catch.hpp>
@@ -181,19 +182,19 @@ TEST_CASE("a bound key works for its own resource alone, and for no question wit
 
 TEST_CASE("a key's own rate limit goes before that of its environment") {
     Check check;
-    CHECK(effective_rate_limit(check.key, check.workspace) == nullptr);
+    CHECK(KeyTerms(check.key, check.workspace).rate == nullptr);
     const RateLimit of_live{.limit = 300, .window = std::chrono::minutes(1)};
     check.workspace.environments[0].rate_limit = of_live;
-    REQUIRE(effective_rate_limit(check.key, check.workspace));
-    CHECK((*effective_rate_limit(check.key, check.workspace) == of_live));
+    REQUIRE(KeyTerms(check.key, check.workspace).rate);
+    CHECK((*KeyTerms(check.key, check.workspace).rate == of_live));
     const RateLimit own{.limit = 9, .window = std::chrono::hours(1)};
     check.key.settings.rate_limit = own;
-    CHECK((*effective_rate_limit(check.key, check.workspace) == own));
+    CHECK((*KeyTerms(check.key, check.workspace).rate == own));
     check.key.settings.rate_limit.reset();
     check.key.environment = "test";
-    CHECK(effective_rate_limit(check.key, check.workspace) == nullptr);
+    CHECK(KeyTerms(check.key, check.workspace).rate == nullptr);
     check.key.environment = "gone";
-    CHECK(effective_rate_limit(check.key, check.workspace) == nullptr);
+    CHECK(KeyTerms(check.key, check.workspace).rate == nullptr);
 }
 
 }  // namespace keyledger

@@ -316,6 +316,18 @@ void RequestBody::token_from() {
     set("tokenFrom", std::move(places));
 }
 
+void RequestBody::free_environments() {
+    const std::optional<std::string> value = line_.value("free");
+    if (!value) return;
+    std::vector<std::string> names = listed(*value);
+    JsonValue environments = json_array({});
+    environments.items = items_at(value_, "environments");
+    for (JsonValue& one : environments.items)
+        add(one, "free", json_truth(std::erase(names, text_at(one, "name")) > 0));
+    if (!names.empty()) return refuse("--free", "names an environment that the workspace lacks");
+    set("environments", std::move(environments));
+}
+
 void RequestBody::key_settings() {
     limit("key-rate-limit", "keyRateLimit");
     // --curl shows the members in this order.

@@ -52,8 +52,11 @@ public:
     void resource_scopes();
     // Reads each --token-from header:NAME[:SCHEME] or query:NAME. An empty value clears the list.
     void token_from();
+    // Reads --free LIST into the environments that the body has.
+    void free_environments();
 
     void set(std::string_view member, JsonValue value);
+    bool has(std::string_view member) const { return value_.find(member) != nullptr; }
     bool is_empty() const { return value_.items.empty(); }
 
     // What is wrong with a flag, without its newline; empty if nothing is.

@@ -48,10 +48,24 @@ bool has_living_keys(Api& api, const std::string& slug, const std::string& envir
     return false;
 }
 
+// The server keeps a `free` that a request leaves out.
+JsonValue with_free_switched_off(JsonValue fields, const WorkspaceDocument& before) {
+    for (JsonValue& field : fields.items) {
+        if (field.name != "environments") continue;
+        for (JsonValue& item : field.items) {
+            const Environment* old = find_environment(before, text_at(item, "name"));
+            if (old && old->is_free && !item.find("free"))
+                add_member(item, "free", json_truth(false));
+        }
+    }
+    return fields;
+}
+
 void plan_workspace_update(ConfigPlanner& planner, ConfigChange& change,
                            const WorkspaceDocument& before, const WorkspaceDocument& after) {
     const JsonValue wanted = workspace_fields(after);
-    change.compare(workspace_fields(before), wanted);
+    const JsonValue sent = with_free_switched_off(wanted, before);
+    change.compare(workspace_fields(before), sent);
     if (!change.is_needed()) return;
     if (const auto valid = require_valid_workspace(&before, after); !valid)
         return planner.refuse(valid.error());
@@ -63,7 +77,7 @@ void plan_workspace_update(ConfigPlanner& planner, ConfigChange& change,
     const Parsed<WorkspaceBody> patched = parse_workspace_patch(to_json(change.body), {before});
     if (patched && is_same_json(workspace_fields(patched->document), wanted)) return;
     change.method = "PUT";
-    change.body = wanted;
+    change.body = sent;
 }
 
 void plan_workspace(ConfigPlanner& planner, ConfigChange& change) {

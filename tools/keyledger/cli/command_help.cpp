@@ -126,6 +126,10 @@ std::string command_help(const CommandRow& row) {
         std::string help(flag.help);
         if (flag.name == "workspace" && row.uses_default_workspace)
             help += " [KEYLEDGER_WORKSPACE]";
+        if (flag.name == "output" && help.starts_with("json, ndjson or table")) {
+            for (const std::string_view output : row.more_outputs)
+                help.insert(help.find(" or table"), std::string(", ").append(output));
+        }
         out += two_columns(flag_text(flag.name, flag.value, flag.letter), help);
     }
     if (row.settings) out += settings_help(*row.settings);

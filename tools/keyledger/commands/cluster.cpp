@@ -196,7 +196,7 @@ ExitCode transfer_leadership(Api& api) {
 
 ExitCode upgrade_ledger(Api& api) {
     RequestBody body(api.line());
-    // Later formats bring nothing until a feature uses them, so a repeat must not move on to them.
+    // Scripts repeat this after a restore, which must not shut out the programs of format 5.
     body.set("format", json_number(audit_trail_format));
     body.number("to", "format");
     body.remarks();

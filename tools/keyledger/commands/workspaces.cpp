@@ -123,6 +123,7 @@ ExitCode create_workspace(Api& api) {
     body.json("require-customer", "requireCustomer");
     add_derived_tokens(api.line(), body);
     add_environments(api.line(), body);
+    body.free_environments();
     add_catalogue(api.line(), body);
     if (body.is_empty() && body.problem().empty()) {
         return api.fail(
@@ -158,10 +159,21 @@ ExitCode update_workspace(Api& api) {
     add_derived_tokens(api.line(), body);
     body.text("default-plan", "defaultPlan");
     body.portal_settings();
+    if (api.line().has("free") && !body.has("environments")) {
+        // A patch replaces the whole list, so it must not undo a change that comes in between.
+        const JsonValue current = TRY(api.understand(api.ask(api.call("GET", workspace_path(api))),
+                                                     {"environments", "revision"}));
+        body.set("environments", *current.find("environments"));
+        // A repeat would read another revision, and so be another request.
+        if (!api.line().has("if-match") && !api.line().has("idempotency-key") &&
+            !body.has("revision"))
+            body.set("revision", *current.find("revision"));
+    }
+    body.free_environments();
     if (body.is_empty() && body.problem().empty()) {
         return api.fail(
             "nothing to change; use --file PATCH, --name, --max-key-lifetime, --on-stale, "
-            "--default-plan, --require-customer, --token-from, "
+            "--default-plan, --require-customer, --token-from, --free, "
             "--stale-for, --suspend-unused-after, --derived-tokens, --resource-scopes or a "
             "--portal-* flag",
             ExitCode::usage);

@@ -23,9 +23,20 @@ JsonValue narrower_environments(const JsonValue& here, const LostRecord& lost) {
         JsonValue rate =
             narrower_limit(value_at(environment, "rateLimit"), value_at(after, "rateLimit"));
         put_member(environment, "rateLimit", std::move(rate));
+        if (after.kind != JsonKind::null && !after.find("free"))
+            std::erase_if(environment.items, [](const auto& one) { return one.name == "free"; });
         both.items.push_back(std::move(environment));
     }
     return both;
+}
+
+// A patch that leaves `free` out would keep it.
+void state_paid_environments(JsonValue& patched, const JsonValue& here) {
+    for (JsonValue& environment : patched.items) {
+        const bool was_free = item_named(here, text_at(environment, "name")).find("free");
+        if (was_free && !environment.find("free"))
+            put_member(environment, "free", json_truth(false));
+    }
 }
 
 JsonValue narrower_portal(JsonValue here, const JsonValue& there) {
@@ -141,6 +152,9 @@ Difference workspace_difference(const JsonValue& here, const LostRecord& lost) {
         else
             difference.leave(there.name, there);
     }
+    for (JsonValue& field : difference.repair.patch.items)
+        if (field.name == "environments")
+            state_paid_environments(field, value_at(here, field.name));
     return difference;
 }
 

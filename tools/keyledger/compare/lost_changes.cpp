@@ -205,6 +205,7 @@ constexpr LossRule loss_rules[] = {
     // KeysUsed has the units that were spent.
     {QuotaLeased::event_kind},
     {QuotaReturned::event_kind},
+    {QuotaRecounted::event_kind},
     {UsageSummarized::event_kind},
     // The server does this work again.
     {KeyRehashed::event_kind},

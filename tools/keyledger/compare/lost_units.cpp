@@ -57,7 +57,9 @@ struct LostUnitsBiller {
                                                            "-" + std::to_string(done)});
             const auto answer =
                 api.understand(api.ask_patiently(call), {is_credit ? "id" : "cost"});
-            const std::uint64_t taken = answer ? number_at(*answer, "refunded").value_or(units) : 0;
+            // A charge costs nothing if the key's environment has become free.
+            const char* const result = action == "charge" ? "cost" : "refunded";
+            const std::uint64_t taken = answer ? number_at(*answer, result).value_or(units) : 0;
             done += taken;
             if (taken == units) continue;
             std::string problem = id;

@@ -131,12 +131,11 @@ private:
     }
 
     Outcome outcome_of_account(Timestamp time) const {
-        const KeyState* account = account_of(state_, key_);
-        if (!account) return Outcome::valid;
-        const Outcome standing = AccountStanding::of(account).outcome(time);
-        if (standing != Outcome::valid) return standing;
-        const auto& quota = account->quota();
-        const bool is_spent = quota && quota_remaining(*quota, state_.use(account->id), time) <= 0;
+        const KeyTerms terms = terms_of(state_, key_);
+        const Outcome standing = terms.standing().outcome(time);
+        if (standing != Outcome::valid || !terms.account_quota) return standing;
+        const bool is_spent =
+            quota_remaining(*terms.account_quota, state_.use(terms.account->id), time) <= 0;
         return is_spent ? Outcome::quota_exceeded : Outcome::valid;
     }
 
@@ -181,7 +180,7 @@ private:
 
     // Now and then a minute with more requests than its limit. Returns those within it.
     std::uint32_t rush(const Stretch& stretch, const Question& asked, double hours) {
-        const RateLimit* limit = effective_rate_limit(key_, workspace_);
+        const RateLimit* limit = KeyTerms(key_, workspace_).rate;
         const Secret& current = key_.secrets.back();
         if (!limit || stretch.expected == 0 || !dice_.chance(rushes_per_hour * hours)) return 0;
         if (judge(key_, current, workspace_, asked, stretch.first) != Outcome::valid) return 0;
@@ -194,7 +193,7 @@ private:
              const Secret& secret) {
         Outcome outcome = judge(key_, secret, workspace_, asked, stretch.first);
         if (outcome == Outcome::valid) outcome = outcome_of_account(stretch.first);
-        const auto& quota = key_.quota();
+        const QuotaLimit* quota = KeyTerms(key_, workspace_).quota;
         if (outcome == Outcome::valid && quota) {
             // What spends a quota is decided one by one (plan_scenes.cpp).
             if (quota_remaining(*quota, state_.use(key_.id), stretch.first) > 0) return;
@@ -217,14 +216,15 @@ private:
         row.key = key_.id;
         row.secret_version = secret.version;
         row.outcome = outcome;
-        const KeyState* const account = account_of(state_, key_);
-        row.overdrawn = is_valid && account != nullptr && account->quota().has_value();
+        const KeyTerms terms = terms_of(state_, key_);
+        row.overdrawn = is_valid && terms.account_quota != nullptr;
         row.scope = asked.scopes.front();
         if (is_valid && asked.resource)
             row.resource.append(asked.resource->kind).append("/").append(asked.resource->id);
         if (client_.is_each_told) {
             row.count = 1;
-            row.cost = row.spent = is_valid ? 1 : 0;
+            row.spent = is_valid ? 1 : 0;
+            row.cost = terms.cost_of(row.spent);
             row.address = std::string(client_.address);
             for (std::uint32_t i = 0; i < count; ++i) {
                 row.first = row.last = at((i + dice_.below_one()) / count);
@@ -233,7 +233,8 @@ private:
             return;
         }
         row.count = count;
-        row.cost = row.spent = is_valid ? count : 0;
+        row.spent = is_valid ? count : 0;
+        row.cost = terms.cost_of(row.spent);
         const double gap = dice_.below_one() / count;
         row.last = at(1 - gap);
         row.first = count == 1 ? row.last : at(gap);

@@ -29,6 +29,8 @@ constexpr CommandFlag resource_scopes = repeatable(
 constexpr CommandFlag token_from =
     repeatable({"token-from", "PLACE",
                 "Where else gateways find tokens: header:NAME[:SCHEME] or query:NAME; repeatable"});
+constexpr CommandFlag free_environments = {
+    "free", "LIST", "All environments whose checks cost nothing, comma-separated"};
 constexpr CommandFlag on_stale = {"on-stale", "deny|serve",
                                   "Whether a node that is cut off refuses checks or answers them"};
 constexpr CommandFlag stale_for = {"stale-for", "DURATION",
@@ -56,6 +58,7 @@ constexpr CommandFlag create_flags[] = {
     require_customer,
     derived_tokens,
     token_from,
+    free_environments,
 };
 constexpr CommandFlag get_flags[] = {
     {"counts", "", "Also count its keys by status, and those that expire soon or are unused"},
@@ -71,6 +74,7 @@ constexpr CommandFlag update_flags[] = {
     require_customer,
     derived_tokens,
     token_from,
+    free_environments,
     {"default-plan", "SLUG", "Make each new owner a customer on this plan"},
     repeatable({"portal-origin", "URL", "A site that may show the portal in a frame; repeatable"}),
     {"portal-max-grace", "DURATION", "How long a customer's old token may outlast its renewal"},

@@ -226,7 +226,11 @@ constexpr CommandRow rows[] = {
     {.run = via_api<print_all_statements>,
      .words = "statements list",
      .summary = "Print every customer's statement for a billing period",
-     .about = "Each customer has their own period. The amount to bill is cost + adjustments.\n"
+     .about = "Each customer has their own period. Bill from the `lines` of -o json: each\n"
+              "line's fromPlan + overage at its plan's price, or only its overage if a fee\n"
+              "covers the plan. CSV adds up all plans, including free trials, and the\n"
+              "table's COST also includes prepaid units. Without `lines`, bill\n"
+              "cost + adjustments, and deduct prepaid and trial units yourself.\n"
               "Prints nothing unless all statements have arrived. Warns if any is not final,\n"
               "or may lack checks.\n",
      .example =

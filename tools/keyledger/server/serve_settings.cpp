@@ -49,6 +49,7 @@ SequencerSettings sequencer_settings(const Settings& settings, std::uint64_t nod
     sequencer.snapshot_every_events = settings.snapshot.every_events;
     sequencer.snapshots_kept = settings.snapshot.keep;
     sequencer.node = node;
+    sequencer.history_threads = 2;
     constexpr int flushes_per_election_timeout = 10;
     if (!settings.cluster.peer_listen.empty())
         sequencer.flush_pace.emplace(settings.cluster.election_timeout /

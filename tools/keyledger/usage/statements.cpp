@@ -7,6 +7,7 @@
 #include "tools/keyledger/usage/held_rows.hpp"
 #include "tools/keyledger/usage/list_splitter.hpp"
 
+#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -79,14 +80,35 @@ bool warn_about_statements(const Api& api, const ReceivedStatements& received) {
     return received.unfinished > 0 || received.with_gaps > 0;
 }
 
+// Null if the statement has no split.
+JsonValue adjustments_in_lines(const JsonValue& statement, std::string_view member) {
+    const JsonValue* const lines = statement.find("lines");
+    if (!lines || lines->kind != JsonKind::array) return {};
+    std::uint64_t sum = 0;  // unsigned, so that a damaged answer can't overflow it
+    for (const JsonValue& line : lines->items) {
+        const JsonValue* const number = line.find(member);
+        if (!number || !true_at(line, "adjustment")) continue;
+        const std::string& text = number->text;
+        std::int64_t units = 0;
+        if (std::from_chars(text.data(), text.data() + text.size(), units).ec != std::errc{})
+            return {};
+        sum += static_cast<std::uint64_t>(units);
+    }
+    return json_number(std::to_string(static_cast<std::int64_t>(sum)));
+}
+
 JsonValue flat_statement(const JsonValue& statement, const std::vector<JsonValue>& environments) {
     const auto units = [&](std::string_view member, const std::string& environment) {
         const JsonValue* const all = statement.find(member);
         const JsonValue* const one = all ? all->find(environment) : nullptr;
         return one ? *one : json_number("0");
     };
-    JsonValue flat = statement;
-    std::erase_if(flat.items, [](const JsonValue& member) { return member.name == "gaps"; });
+    JsonValue flat = json_object();
+    for (const JsonValue& member : statement.items)
+        if (member.kind != JsonKind::array) flat.items.push_back(member);
+    add_member(flat, "adjustmentsFromPlan", adjustments_in_lines(statement, "fromPlan"));
+    add_member(flat, "adjustmentsFromCredits", adjustments_in_lines(statement, "fromCredits"));
+    add_member(flat, "adjustmentsOverage", adjustments_in_lines(statement, "overage"));
     add_member(flat, "gaps", json_number(items_at(statement, "gaps").size()));
     for (const JsonValue& name : environments) {
         add_member(flat, "cost." + name.text, units("environments", name.text));
@@ -106,6 +128,9 @@ bool print_statement_rows(const Api& api, ReceivedStatements& received) {
     const std::vector<JsonValue>& environments = items_at(received.rest, "environments");
     for (const JsonValue& name : environments)
         members.insert(members.end(), {"cost." + name.text, "adjustments." + name.text});
+    members.insert(members.end(),
+                   {"fromPlan", "fromCredits", "overage", "status", "adjustmentsFromPlan",
+                    "adjustmentsFromCredits", "adjustmentsOverage"});
     return received.rows.print_csv(
         members, {"owner", "name", "plan"}, for_excel ? CsvFor::excel : CsvFor::programs,
         [&](const JsonValue& row) { return flat_statement(row, environments); });

@@ -1,8 +1,8 @@
-#include "projections/history/refusal_search.hpp"
+#include "projections/usage/refusal_search.hpp"
 
 #include "ledger/base/unicode.hpp"
-#include "projections/history/unrefunded_units.hpp"
 #include "projections/tables/key_search.hpp"
+#include "projections/usage/units_reading.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -195,8 +195,8 @@ void RefusalSearch::explain_next() {
 void RefusalSearch::weigh(const KeyId& key) {
     RefusalCause& cause = causes_.back();
     const Timestamp since = start_of_quota(cause.now.of(Refuser::account)->state, period_.now);
-    const std::uint64_t units = find_unrefunded_units(
-        history_, {.key = key, .since = since, .in_account = true, .enough = quota_limit_max});
+    const std::uint64_t units =
+        find_units(history_.log(), tables_, {.key = key, .since = since, .in_account = true});
     if (units > (cause.heaviest ? cause.heaviest->units : 0))
         cause.heaviest = HeaviestKey{key, key_now(key).state.settings.name, units};
 }

@@ -1,0 +1,65 @@
+#pragma once
+// Answers a UnitsQuestion (ledger/rules/units.hpp), however many events that takes.
+
+#include "projections/usage/unit_tally.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace keyledger { inline namespace projections {
+
+// It is read once, and then kept current event by event. Any thread, but one at a time.
+class UnitsReading {
+public:
+    // The log and the tables outlive it.
+    UnitsReading(const EventLog& log, const Tables& tables, const UnitsQuestion& question)
+        : log_(log), tables_(tables), question_(question), own_({.question = question}) {}
+
+    // Takes in exactly the events before `end`, although the log and the tables grow meanwhile.
+    void read(std::uint64_t end);
+    // Takes in the next event, without reading a file. False if a new reading is needed.
+    bool add(const Event& event);
+    // If set, `add` needs no event that is only about other keys.
+    std::optional<KeyId> only_key() const;
+    // Takes on a question that differs at most in `enough` and `filter.until`. False if that needs
+    // older units than it has read.
+    bool turn_to(const UnitsQuestion& question);
+    UnitsAnswer answer() const;
+
+private:
+    bool is_plain_account() const { return payer_.is_account() && !payer_.is_customer(); }
+    void read_life(const LogBefore& past);
+    void read_refunded_debt(const LogBefore& past);
+    void read_members(const LogBefore& past);
+    void read_credits(const LogBefore& past);
+    void follow_payer(const Event& event);
+    void follow_change(const Envelope& envelope, const KeyChanged& changed);
+    void follow_credit(const Envelope& envelope, const KeyCredited& credited);
+    void follow_member(const Event& event);
+
+    const EventLog& log_;
+    const Tables& tables_;
+    UnitsQuestion question_;
+    KeyState payer_;  // without its plan's limits
+    std::vector<QuotaChange> changes_;
+    UnitTally own_;
+
+    // The rest is for UnitsAsked::count.
+    std::optional<UnitTally> charges_;                // to a plain account itself
+    std::multimap<KeyId, UnitTally> members_;         // one for each time that a key was in it
+    std::map<std::uint64_t, std::int64_t> credited_;  // by seq
+    Timestamp credits_since_{};  // `since`, or the start of its day if that is removed
+    std::uint64_t paid_debts_ = 0;
+    // Unless rows state their credits: the first event, and the credits before it, at least.
+    std::optional<std::uint64_t> held_seq_;
+    std::uint64_t held_ = 0;
+    std::optional<std::uint64_t> imported_ = 0;
+    bool has_old_summary_ = false, knows_credits_ = true;
+};
+
+// The units as of now, on the caller's thread.
+std::uint64_t find_units(const EventLog& log, const Tables& tables, const UnitsQuestion& question);
+
+}}  // namespace keyledger::projections
