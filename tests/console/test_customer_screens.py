@@ -340,7 +340,7 @@ class Billing(CustomerCase):
             expect(history).to_contain_text(said)
         statements = page.get_by_role("region", name="Statements")
         statements.get_by_role("button", expanded=False).filter(has_text="–").click()
-        expect(statements).to_contain_text("Cost20Adjustments0Refunded60Credits200")
+        expect(statements).to_contain_text("Cost20Adjustments0Refunded60Credits added200")
         self.assert_presentable(page, "customer-billed")
         with page.context.expect_page() as portal:
             job.click("button", "Open their portal")
@@ -365,7 +365,8 @@ class Billing(CustomerCase):
         (row,) = csv.DictReader(io.StringIO(job.download("button", "Export CSV")))
         self.assertEqual((row["owner"], row["cost"]), (f"'{owner}", "20"))
         (served,) = self.root.get(f"{HOME}/statements").json["items"]
-        self.assertEqual(set(served) - set(row), {"environments", "adjustmentsByEnvironment"})
+        nested = {"environments", "adjustmentsByEnvironment", "plans", "lines"}
+        self.assertEqual(set(served) - set(row), nested)
         self.assertLessEqual({"cost.live", "adjustments.live"}, set(row))
         self.assert_presentable(page, "statements")
         self.assert_quiet("412")

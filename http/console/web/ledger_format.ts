@@ -6,6 +6,7 @@ import { session } from './session';
 
 export const portalFormat = 3;
 export const checkScopeFormat = 5;
+export const freeFormat = 6;
 
 // The session is read again because the format may have moved since the sign-in. An older node
 // doesn't report it, and then counts as lacking it.

@@ -233,6 +233,7 @@ export type Environment = {
   name: Name;
   tag: Tag;
   rateLimit?: RateLimit | null;
+  free?: boolean | null;
 };
 export type Erasure = {
   seq: number | null;
@@ -292,7 +293,7 @@ export type EventType = "WorkspaceCreated" | "WorkspaceChanged" | "KeyCreated" |
   | "ErasureFinished" | "WebhookSet" | "NoticeRaised" | "DeliveriesStated" | "KeyCredited"
   | "KeyRehashed" | "EdgeGroupSet" | "EdgeStarted" | "EdgeStopped" | "UsageReported" | "FeedSealed"
   | "ReviewOpened" | "ReviewListed" | "ReviewDecided" | "ReviewClosed" | "TokenKeySet" | "PlanSet"
-  | "StatementsPosted";
+  | "StatementsPosted" | "QuotaRecounted";
 export type Explanation = {
   unknown?: AccessDoubt;
   keyId: KeyId;
@@ -941,6 +942,21 @@ export type Statement = {
   };
   gaps: UsageGapPeriod[];
   final: boolean;
+  fromPlan?: number | null;
+  fromCredits?: number | null;
+  overage?: number | null;
+  status?: CustomerStatus | null;
+  plans?: StatementPlan[] | null;
+  lines?: StatementLine[] | null;
+};
+export type StatementLine = {
+  plan: string | null;
+  environment: string | null;
+  adjustment: boolean;
+  cost: number;
+  fromPlan: number;
+  fromCredits: number;
+  overage: number;
 };
 export type StatementList = {
   items: Statement[];
@@ -948,6 +964,16 @@ export type StatementList = {
   endedUntil?: Time;
   seq: number;
   count: number;
+};
+export type StatementPlan = {
+  plan: string | null;
+  from: Time;
+  until: Time;
+  included: number | null;
+  cost: number;
+  fromPlan: number;
+  fromCredits: number;
+  overage: number;
 };
 export type TableColumn = {
   name: string;

@@ -74,6 +74,16 @@ function settings(before: Fields, after: Fields, plain: string): ReactNode {
   return said.filter(Boolean).join(' · ') || plain;
 }
 
+// Making an environment free stops its billing, which an auditor should see at a glance.
+function workspaceChanged(before: Fields, after: Fields): string {
+  const [old, now] = [before, after].map(({ environments }) => {
+    const all = Array.isArray(environments) ? environments.filter(isRecord) : [];
+    return all.flatMap(({ name, free }) => (free ? String(name) : [])).join(', ') || '–';
+  });
+  const move = old === now ? '' : ` · ${text.workspacesFree}: ${old} → ${now}`;
+  return text.eventTypes.WorkspaceChanged + move;
+}
+
 // Of an event that creates a key.
 export function signInIn({ workspace, data }: LedgerEvent): SignIn | null {
   return signInOf({ workspace, resource: data.resource as Key['resource'] });
@@ -86,6 +96,11 @@ function uses(rows: Fields[]): string {
   // A customer's own history has only what the rows of their keys add to the bill.
   const billed = rows.map((row) => row.billed).filter(isRecord);
   const sumOf = (name: string): number => billed.reduce((sum, one) => sum + Number(one[name]), 0);
+  // These rows only change how earlier units were paid, or continue a refund that is shown in full.
+  if (billed.length > 0 && rows.every((row) => row.usedAt)) {
+    const isPayment = sumOf('overage') < 0 && !sumOf('refunded') && !sumOf('refundedLate');
+    return isPayment ? `${text.changeDebtPaid}: ${number(-sumOf('overage'))}` : text.changeAdjusted;
+  }
   if (!checks && billed.length > 0) {
     const units = `${text.changeCharged}: ${number(sumOf('units'))}`;
     return sumOf('allowed') ? `${text.changeAllowed(sumOf('allowed'))} · ${units}` : units;
@@ -176,6 +191,8 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
       const parts = [data.method, data.route, data.status, data.cause, event.actor.address];
       return `${parts.filter(Boolean).join(' ')} (${number(Number(data.count))})`;
     }
+    case 'WorkspaceChanged':
+      return workspaceChanged(before, after);
     case 'PlanSet':
       return `${text.eventTypes[type]}: ${String(data.plan)}`;
     case 'WebhookSet':

@@ -10,7 +10,7 @@ import type { Key, KeyAndToken } from '../types';
 import { Deadline } from './meter';
 import { overlapEnd } from './overlap';
 import { QuotaFacts } from './quota';
-import type { Session } from './session';
+import { isFree, type Session } from './session';
 import { exact, fill, nameOf, relative, text } from './text';
 import { UsageChart } from './usage';
 
@@ -42,7 +42,7 @@ export function KeyTable({ session, keys, busy, start }: Properties): ReactEleme
             of={key}
             isOpen={isOpen(key)}
             toggle={() => setOpen(isOpen(key) ? '' : key.id)}
-            hasEnvironments={session.environments.length > 1}
+            session={session}
           />
           <Overlap of={key} {...{ session, start }} />
         </>
@@ -74,10 +74,10 @@ interface NameProperties {
   of: Key;
   isOpen: boolean;
   toggle: () => void;
-  hasEnvironments: boolean;
+  session: Session;
 }
 
-function Name({ of, isOpen, toggle, hasEnvironments }: NameProperties): ReactElement {
+function Name({ of, isOpen, toggle, session }: NameProperties): ReactElement {
   return (
     <>
       <button type="button" className="opens" aria-expanded={isOpen} onClick={toggle}>
@@ -86,7 +86,8 @@ function Name({ of, isOpen, toggle, hasEnvironments }: NameProperties): ReactEle
       </button>
       <div className="under muted">
         <Hint hint={of.hint} />
-        {hasEnvironments && <span className="tag">{of.environment}</span>}
+        {session.environments.length > 1 && <span className="tag">{of.environment}</span>}
+        {isFree(of, session) && <span className="tag">{text.quota.free}</span>}
         <Status of={of} />
       </div>
     </>
@@ -216,7 +217,11 @@ function Details({ of, session }: { of: Key; session: Session }): ReactElement {
           of.allowedOrigins && [text.quota.origins, of.allowedOrigins.join(', ')],
         ]}
       />
-      {of.quota && <QuotaFacts of={of.quota} />}
+      {isFree(of, session) ? (
+        <p>{text.quota.freeHelp}</p>
+      ) : (
+        of.quota && <QuotaFacts of={of.quota} />
+      )}
       {held.length > 0 && (
         <ul className="held" aria-label={text.labels.scopes}>
           {held.map((scope) => (

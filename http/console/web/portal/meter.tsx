@@ -16,6 +16,9 @@ export interface Meter {
   keyNames: string[];
 }
 
+const parts = ['fromPlan', 'fromCredits', 'overage'] as const;
+type Paid = Record<(typeof parts)[number], number> | null | undefined;
+
 export interface Customer {
   status: 'active' | 'suspended' | 'expired';
   // The plan's name.
@@ -23,6 +26,8 @@ export interface Customer {
   nextPlanAt: string | null;
   expiresAt: string | null;
   keyRateLimit: Window | null;
+  // The units of the current billing period, if the node knows how they were paid.
+  paid?: Paid;
 }
 
 type Words = (typeof en)['quota'];
@@ -50,6 +55,8 @@ export function terms(of: Window & Partial<Quota>, words: Words): string {
   return `${number(of.limit)} ${named ?? words.per(span(window).replace(/^1\s/, ''))}`;
 }
 
+const unbroken = (words: string): string => words.replace(/ /g, '\u00a0');
+
 interface Properties {
   of: Meter;
   words: Words;
@@ -61,7 +68,10 @@ interface Properties {
 
 export function MeterCard({ of, words, namesKeys, customer }: Properties): ReactElement {
   const { plan, quota, rateLimit, suspended, keys, keyNames } = of;
-  const { status, nextPlan, nextPlanAt, expiresAt, keyRateLimit } = customer ?? {};
+  const { status, nextPlan, nextPlanAt, expiresAt, keyRateLimit, paid } = customer ?? {};
+  const split = parts.flatMap((part) =>
+    paid?.[part] ? unbroken(`${number(paid[part])} ${words[part]}`) : [],
+  );
   const limits = [
     quota && terms(quota, words),
     rateLimit && words.most(terms(rateLimit, words)),
@@ -74,7 +84,8 @@ export function MeterCard({ of, words, namesKeys, customer }: Properties): React
         <h2>{plan ? words.plan(plan) : words.usage}</h2>
         <p className="muted small">{limits.filter(Boolean).join(' · ')}</p>
       </div>
-      {quota && <Gauge of={quota} words={words} />}
+      {quota && <Gauge of={quota} {...{ words, paid }} />}
+      {split.length > 0 && <p className="muted">{`${words.period} ${split.join(' · ')}`}</p>}
       {suspended && <p className="error">{words.suspended}</p>}
       {expiresAt && (
         <p className={hasExpired ? 'error' : undefined}>
@@ -97,10 +108,15 @@ export function MeterCard({ of, words, namesKeys, customer }: Properties): React
   );
 }
 
-function Gauge({ of, words }: { of: Quota; words: Words }): ReactElement {
-  const { limit, remaining, resetsAt, credits = 0 } = of;
+function Gauge({ of, words, paid }: { of: Quota; words: Words; paid: Paid }): ReactElement {
+  const { limit, remaining, resetsAt } = of;
   // Negative credits are a debt, which `remaining` already counts as used.
-  const total = limit + Math.max(credits, 0);
+  let credits = Math.max(of.credits ?? 0, 0);
+  // A balance omits spent credits. The statement has them, if it counts the same other units.
+  if (paid && paid.fromPlan + paid.overage === limit + credits - remaining) {
+    credits += paid.fromCredits;
+  }
+  const total = limit + credits;
   const used = total - remaining;
   const percent = remaining > 0 ? Math.floor((100 * used) / total) : 100;
   const tone = remaining <= 0 ? 'spent' : percent >= 80 ? 'near' : undefined;
@@ -119,7 +135,9 @@ function Gauge({ of, words }: { of: Quota; words: Words }): ReactElement {
       <div className="row">
         <p>
           <strong>{said}</strong>
-          {credits > 0 && <span className="muted"> {words.withCredits(number(credits))}</span>}
+          {credits > 0 && (
+            <span className="muted"> {unbroken(words.withCredits(number(credits)))}</span>
+          )}
         </p>
         {resetsAt && (
           <p className="muted">{fill(words.resetsOn, { time: <Deadline at={resetsAt} /> })}</p>

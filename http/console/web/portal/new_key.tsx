@@ -13,7 +13,7 @@ import type { KeyAndToken, Scope } from '../types';
 import { Actions } from './dialogs';
 import { originsIn } from './origin_list';
 import { faultOfOrigins, OriginsField } from './origins';
-import type { Resource, Session } from './session';
+import { isFree, type Resource, type Session } from './session';
 import { text, withoutPlus } from './text';
 import { show, Trouble } from './trouble';
 
@@ -118,6 +118,7 @@ export function NewKey({ session, onClose, onMade }: Properties): ReactElement {
           onChange={(environment) => change({ environment })}
         />
       )}
+      {isFree(form, session) && <p className="muted small">{text.quota.freeHelp}</p>}
       {session.rights.includes('origins') && (
         <Segments
           legend={text.origins.place}

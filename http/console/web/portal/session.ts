@@ -27,6 +27,7 @@ export interface Session extends Wording {
   person: string | null;
   rights: Right[];
   environments: string[];
+  freeEnvironments?: string[];
   // Empty if the workspace has no catalogue.
   scopes: Scope[];
   // Present where a key without scopes has full access, even if the page offers no such key.
@@ -45,6 +46,9 @@ export interface Session extends Wording {
   customer?: Customer | null;
   expiresAt: string;
 }
+
+export const isFree = (of: { environment: string }, within: Session): boolean =>
+  !!within.freeEnvironments?.includes(of.environment);
 
 // undefined: not known yet. null: the address has no token.
 export const session = new Shared<Session | null | undefined>(undefined);

@@ -8,10 +8,11 @@ import { brandVariables } from '../portal/brand';
 import '../portal/brand.css';
 import { Logo } from '../portal/logo';
 import { MeterCard, type Meter } from '../portal/meter';
-import { en } from '../portal/text/en';
-import { es } from '../portal/text/es';
+import * as en from '../portal/text/en';
+import * as es from '../portal/text/es';
 import { text } from '../text';
 import { language } from '../text/formats';
+import { t } from '../text/language';
 import type { Workspace } from '../types';
 import { brandOf, type PortalFields } from './fields';
 
@@ -29,10 +30,10 @@ interface Properties {
 }
 
 export function Preview({ workspace, form, theme }: Properties): ReactElement {
-  const words = language === 'es' ? es : en;
-  const label = (name: keyof typeof en.labels): string =>
-    workspace.portal?.texts?.[language]?.[name] ?? words.labels[name];
-  const title = (language === 'es' ? form.titleEs : form.titleEn).trim() || words.labels.title;
+  const labels = t(en.labels, es.labels);
+  const label = (name: keyof typeof labels): string =>
+    workspace.portal?.texts?.[language]?.[name] ?? labels[name];
+  const title = (language === 'es' ? form.titleEs : form.titleEn).trim() || labels.title;
   const brand = brandOf(form);
   return (
     <div
@@ -51,11 +52,11 @@ export function Preview({ workspace, form, theme }: Properties): ReactElement {
         </span>
       </div>
       <div className="allowances">
-        <MeterCard of={sampleMeter()} words={words.quota} />
+        <MeterCard of={sampleMeter()} words={t(en.quota, es.quota)} />
       </div>
       <div className="row beneath">
         <div>
-          {words.create.example}
+          {t(en.example, es.example)}
           <span className="muted">
             <Hint hint="3AQy9MJS" />
           </span>

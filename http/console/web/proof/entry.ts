@@ -121,6 +121,7 @@ export const TYPES = {
   30: 'KeyCredited',
   31: 'KeyRehashed',
   43: 'PlanSet',
+  48: 'QuotaRecounted',
 } as const;
 export type EventType = (typeof TYPES)[keyof typeof TYPES];
 

@@ -435,7 +435,8 @@ class Walk {
   }
 
   private addLease({ entry }: InLedger): void {
-    const isLease = entry.type === 'QuotaLeased' || entry.type === 'QuotaReturned';
+    const { type } = entry;
+    const isLease = type === 'QuotaLeased' || type === 'QuotaReturned' || type === 'QuotaRecounted';
     ensure(isLease && entry.body.key(0) === this.key, 'lease', entry.seq);
     ensure(entry.seq > this.lastLease, 'broken', entry.seq);
     this.lastLease = entry.seq;

@@ -7,7 +7,7 @@ WorkspaceCreated 0 WorkspaceDocument
 WorkspaceChanged 0 WorkspaceDocument WorkspaceDocument
 KeyCreated 1 Settings - - - - Resource Moment -
 KeyScoped 0 - -
-KeyChanged 3 Settings Settings QuotaLimit QuotaLimit Moment
+KeyChanged 4 Settings Settings QuotaLimit QuotaLimit Moment
 KeyRotated 2 - -
 KeySuspended 2
 KeyResumed 0
@@ -33,7 +33,7 @@ ErasureFinished 2
 WebhookSet 5 - - EventSeq OlderWebhookSecret -
 NoticeRaised 6
 DeliveriesStated 4 [EventSeq] [EventSeq]
-KeyCredited 2
+KeyCredited 3
 KeyRehashed 0 - -
 EdgeGroupSet 3 - - - OlderEdgeToken
 EdgeStarted 4 - - -
@@ -51,12 +51,14 @@ StatementsPosted 2 [FinalStatement] [CustomerBook]
 RequestAnswered 6 - - - - - -
 FormatRaised 1
 SettingsStated 2 [NodeSetting]
+QuotaRecounted 8
 Event 10 - - - - - Idempotency - ActorIdentity
 Idempotency 0 - - [SharedCheck]
 SharedCheck 2 - -
 OlderWebhookSecret 3
-UseRow 21 - - - -
-StatedUse 10 Moment [StatedLease] [StatedSecret] [DayOfUse]
+UseRow 25 - - - - -
+StatedUse 10 Moment [StatedLease] [StatedSecret] [DayOfUse] [PaidDay]
+PaidDay 5 -
 StatedLease 7
 StatedSecret 3
 DayOfUse 5
@@ -78,7 +80,7 @@ WorkspaceDocument 6 - - - [Environment] [ScopeEntry] ErrorDialect Portal [Resour
 TokenPlace 0 - - -
 ResourceScopes 0 - -
 Portal 1 - [NamedText] [NamedText]
-Environment 0 - - RateLimit
+Environment 1 - - RateLimit
 ScopeEntry 0 - -
 ErrorDialect 0 - - [NamedText] [NamedText]
 NamedText 0 - -
@@ -100,10 +102,11 @@ NodeSetting 0 - -
 PlanTerms 0 - RateLimit QuotaLimit RateLimit
 AnchoredEnd 2
 FinalStatement 3 Statement
-CustomerBook 5 StatementTerms [Statement]
-Statement 7 StatementTerms [StatementLine]
+CustomerBook 6 StatementTerms [Statement] Moment
+Statement 8 StatementTerms [StatementLine] Moment [PlanSpan]
+PlanSpan 6 -
 StatementTerms 1 - -
-StatementLine 2 -
+StatementLine 8 - -
 `;
 
 const rows = LAYOUT.trim()

@@ -39,6 +39,8 @@ export function KeyFacts({ item, workspace, onOpen, onMetadata }: Properties): R
   const hasLeases = !!quota?.lease && !!item.health && !isAdmin;
   const role = roleWith(useRoles(isAdmin), item.scopes);
   const isKey = item.origin !== 'account';
+  const isFree =
+    isKey && workspace?.environments.find((one) => one.name === item.environment)?.free;
   const isPerson = item.origin === 'person';
   const inForce = scopesInForce(item, workspace);
   const emptyIsAll = workspace || isAdmin ? inForce.emptyIsAll : undefined;
@@ -62,6 +64,7 @@ export function KeyFacts({ item, workspace, onOpen, onMetadata }: Properties): R
             ),
           ],
           isKey && !isAdmin && [text.keysEnvironment, item.environment],
+          isFree && [text.workspacesFree, text.workspacesFreeHelp],
           isAdmin && !!role && [text.adminsRole, roleName(role)],
           isKey && [text.keysScopes, <HeldScopes of={inForce.of} emptyIsAll={emptyIsAll} />],
           (isKey || !!item.expiresAt) && [text.newKeyExpires, <When at={item.expiresAt} />],

@@ -5,11 +5,35 @@ import type { CsvColumn } from '../csv';
 import { Facts } from '../parts/facts';
 import { Icon } from '../parts/icons';
 import type { Column } from '../parts/table';
+import { TableLayout } from '../parts/table_layout';
+import type { StatementLine, StatementPlan } from '../schema';
 import { text } from '../text';
-import { dayRange, exact, number } from '../text/formats';
+import { capital, dayRange, exact, number } from '../text/formats';
 import type { Statement } from '../types';
 
-export const amountOf = ({ cost, adjustments }: Statement): number => cost + adjustments;
+const parts = ['fromPlan', 'fromCredits', 'overage'] as const;
+type Part = (typeof parts)[number];
+
+const sumOf = (lines: StatementLine[], part: Part): number =>
+  lines.reduce((sum, line) => sum + line[part], 0);
+
+// Credits were paid for in advance.
+export const amountOf = ({ cost, adjustments, lines }: Statement): number =>
+  cost + adjustments - sumOf(lines ?? [], 'fromCredits');
+
+// The server joins the plans beyond its limit of entries under `*`.
+const planIn = ({ plan }: Pick<Statement, 'plan'>): string | null =>
+  plan === '*' ? text.statement.others : plan;
+
+// A change of the limit alone also begins an entry of `plans`.
+export const plansOf = (of: Statement): string =>
+  (of.plans?.length ? of.plans : [of])
+    .map((one) => planIn(one) ?? '–')
+    .filter((plan, at, all) => plan !== all[at - 1])
+    .join(' → ');
+
+const includedIn = ({ included }: Statement | StatementPlan): string =>
+  included === null ? '–' : number(included);
 
 export function statementColumns(open: string, onOpen: (id: string) => void): Column<Statement>[] {
   const period = ({ id, from, until, timeZone }: Statement): ReactElement => (
@@ -26,20 +50,21 @@ export function statementColumns(open: string, onOpen: (id: string) => void): Co
   const words = text.statement;
   return [
     [text.keyPeriod, '', period],
-    [text.planOne, 'named wide', ({ plan }) => plan ?? '–'],
-    [words.included, 'named', ({ included }) => (included === null ? '–' : number(included))],
+    [text.planOne, 'named wide', plansOf],
+    [words.included, 'named', includedIn],
     [words.amount, 'named', (one) => <strong>{number(amountOf(one))}</strong>, '-amount'],
-    [text.keysStatus, 'fit', (one) => <State of={one} />],
+    [text.keysStatus, 'statement-state', (one) => <State of={one} />],
   ];
 }
 
-function State({ of: { final, gaps } }: { of: Statement }): ReactElement {
+function State({ of: { final, gaps, status } }: { of: Statement }): ReactElement {
   const words = text.statement;
   return (
     <>
       <span className={final ? 'status active' : 'status expired'}>
         {final ? words.final : words.open}
       </span>
+      {status && status !== 'active' && <p className="muted small">{words[status]}</p>}
       {gaps.length > 0 && <p className="error small">{words.gaps}</p>}
     </>
   );
@@ -47,40 +72,92 @@ function State({ of: { final, gaps } }: { of: Statement }): ReactElement {
 
 export function Details({ of }: { of: Statement }): ReactElement {
   const words = text.statement;
+  const { plans, lines } = of;
   const sums = ['allowed', 'cost', 'adjustments', 'refunded', 'credits', 'excess'] as const;
   const figures: [string, number][] = sums.map((name) => [words[name], of[name]]);
   for (const [name, cost] of Object.entries(of.environments)) {
     figures.push([`${words.cost} (${name})`, cost]);
   }
   const gaps = of.gaps.map(({ from, until }) => `${exact(from)} – ${exact(until)}`);
+  const place = ({ plan }: StatementLine): number =>
+    (plans ?? []).findIndex((one) => one.plan === plan);
   return (
-    <Facts
-      className="across"
-      of={[
-        ...figures.map(([name, value]): [string, string] => [name, number(value)]),
-        [text.quotaZone, of.timeZone],
-        gaps.length > 0 && [words.gaps, gaps.join('; ')],
-      ]}
-    />
+    <div className="statement">
+      <Facts
+        className="across"
+        of={[
+          ...figures.map(([name, value]): [string, string] => [name, number(value)]),
+          [text.quotaZone, of.timeZone],
+          gaps.length > 0 && [words.gaps, gaps.join('; ')],
+        ]}
+      />
+      <p className="muted small beneath">{lines ? words.formula : words.unsplit}</p>
+      {plans && plans.length > 1 && (
+        <ByPlan
+          caption={text.screens.plans}
+          items={plans}
+          columns={[
+            [text.keyPeriod, '', ({ from, until }) => dayRange(from, until, of.timeZone)],
+            [words.included, 'named', includedIn],
+            unitsColumn('cost'),
+          ]}
+        />
+      )}
+      {lines && lines.length > 0 && (
+        <ByPlan
+          caption={words.split}
+          items={[...lines].sort((a, b) => +a.adjustment - +b.adjustment || place(a) - place(b))}
+          columns={[
+            [text.keysEnvironment, '', sourceOf],
+            ...(['cost', ...parts] as const).map(unitsColumn),
+          ]}
+        />
+      )}
+    </div>
   );
+}
+
+function sourceOf({ environment, adjustment }: StatementLine): string {
+  const source = environment ?? text.statement.direct;
+  return adjustment ? `${text.statement.adjustments}: ${source}` : source;
+}
+
+function unitsColumn(name: 'cost' | Part): Column<StatementLine | StatementPlan> {
+  return [text.statement[name], 'named', (one) => number(one[name])];
+}
+
+function ByPlan<Item extends StatementLine | StatementPlan>(of: {
+  caption: string;
+  items: Item[];
+  columns: Column<Item>[];
+}): ReactElement {
+  const plan: Column<Item> = [text.planOne, '', (one) => planIn(one) ?? text.planNone];
+  return <TableLayout {...of} keyOf={(_, at) => at} columns={[plan, ...of.columns]} />;
 }
 
 const plainColumns = [
   ...(['id', 'customer', 'owner', 'name', 'plan', 'from', 'until', 'timeZone'] as const),
   ...(['included', 'allowed', 'cost', 'credits', 'refunded', 'adjustments', 'excess'] as const),
 ];
+type PlainName = (typeof plainColumns)[number] | Part | 'status';
 
 // The same as in the CSV of `keyledger statements`.
 export function exportedColumns(environments: string[]): CsvColumn<Statement>[] {
   const of = (sums: Record<string, number>, name: string): number =>
     Object.hasOwn(sums, name) ? sums[name] : 0;
+  const plain = (name: PlainName): CsvColumn<Statement> => [name, (one) => one[name]];
   return [
-    ...plainColumns.map((name): CsvColumn<Statement> => [name, (one) => one[name]]),
+    ...plainColumns.map(plain),
     ['gaps', (one) => one.gaps.length],
     ['final', (one) => one.final],
     ...environments.flatMap((name): CsvColumn<Statement>[] => [
       [`cost.${name}`, (one) => of(one.environments, name)],
       [`adjustments.${name}`, (one) => of(one.adjustmentsByEnvironment, name)],
+    ]),
+    ...[...parts, 'status' as const].map(plain),
+    ...parts.map((part): CsvColumn<Statement> => [
+      `adjustments${capital(part)}`,
+      ({ lines }) => lines && sumOf(lines.filter((line) => line.adjustment), part),
     ]),
   ];
 }

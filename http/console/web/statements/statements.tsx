@@ -23,7 +23,7 @@ import { useShared } from '../store';
 import { text } from '../text';
 import { language } from '../text/formats';
 import type { Key, Statement, Workspace } from '../types';
-import { amountOf, Details, exportedColumns, statementColumns } from './columns';
+import { amountOf, Details, exportedColumns, plansOf, statementColumns } from './columns';
 
 const orders = { amount: amountOf, name: customerName };
 
@@ -65,8 +65,8 @@ export function Statements({ workspace }: WorkspaceProperties): ReactElement {
   const [search, latestEnd] = selectionOf(period);
   const path = `workspaces/${workspace.slug}/statements${search}`;
   const { items, problem, busy, again } = useStatements(path, latestEnd);
-  const matches = ({ until, name, owner, plan }: Statement): boolean =>
-    Date.parse(until) <= latestEnd && hasWords(q, [name, owner, plan]);
+  const matches = (one: Statement): boolean =>
+    Date.parse(one.until) <= latestEnd && hasWords(q, [one.name, one.owner, plansOf(one)]);
   const matching = useMemo(() => (busy ? [] : (items ?? [])).filter(matches), [items, busy, q]);
   const [rows, sorting] = useSorted(matching, orders, '-amount');
   const total = rows.reduce((sum, one) => sum + amountOf(one), 0);

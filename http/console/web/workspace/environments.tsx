@@ -1,7 +1,9 @@
-// The environments of a workspace, such as live and test, and what each key may do in a minute.
+// The environments of a workspace, such as live and test, their rate limits, and which are free.
 
 import type { ReactElement } from 'react';
+import { freeFormat } from '../ledger_format';
 import { expecting } from '../parts/fields';
+import { FormatNote } from '../parts/format_note';
 import { Icon } from '../parts/icons';
 import { Table } from '../parts/table';
 import { text } from '../text';
@@ -21,8 +23,9 @@ export function Environments({ item, form, change }: Properties): ReactElement {
     change({
       environments: environments.map((one, at) => (at === index ? { ...one, ...part } : one)),
     });
-  const add = (): void =>
-    change({ environments: [...environments, { name: '', tag: '', limit: '', isNew: true }] });
+  const blank = { name: '', tag: '', limit: '', free: false, isNew: true };
+  const add = (): void => change({ environments: [...environments, blank] });
+  const hasFree = environments.some((one) => one.free);
   return (
     <section>
       <div className="head">
@@ -83,8 +86,22 @@ export function Environments({ item, form, change }: Properties): ReactElement {
               />
             ),
           ],
+          [
+            text.workspacesFree,
+            'named',
+            (one, index) => (
+              <input
+                type="checkbox"
+                aria-label={`${text.workspacesFree}: ${one.name}`}
+                checked={one.free}
+                onChange={(event) => edit(index, { free: event.target.checked })}
+              />
+            ),
+          ],
         ]}
       />
+      <p className="muted small beneath">{text.workspacesFreeHelp}</p>
+      {hasFree && !item.environments.some((one) => one.free) && <FormatNote needs={freeFormat} />}
     </section>
   );
 }

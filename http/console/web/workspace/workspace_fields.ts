@@ -8,6 +8,7 @@ export interface EnvironmentFields {
   tag: string;
   // Checks a minute; empty: no limit.
   limit: string;
+  free: boolean;
   isNew?: boolean;
 }
 
@@ -34,9 +35,10 @@ const firstBody = { status: '{status}', message: '{message}' };
 export function formOf(of: Workspace): WorkspaceFields {
   return {
     name: of.name,
-    environments: of.environments.map(({ name, tag, rateLimit }) => ({
+    environments: of.environments.map(({ name, tag, rateLimit, free }) => ({
       name,
       tag,
+      free: !!free,
       limit: rateLimit?.window === '1m' ? String(rateLimit.limit) : '',
     })),
     scopes: of.scopes.map((one) => `${one.name} ${one.description ?? ''}`.trim()).join('\n'),
@@ -77,10 +79,12 @@ function scopesOf(entered: string): Scope[] {
 
 // A limit that is not of a minute stays as it is until somebody enters another.
 function environmentsOf(form: WorkspaceFields, item: Workspace): Environment[] {
-  return form.environments.map(({ name, tag, limit }, index) => {
-    const before = item.environments[index]?.rateLimit;
-    if (limit) return { name, tag, rateLimit: { limit: Number(limit), window: '1m' } };
-    return { name, tag, rateLimit: before && before.window !== '1m' ? before : null };
+  return form.environments.map(({ name, tag, limit, free }, index) => {
+    const { rateLimit: before, free: wasFree } = item.environments[index] ?? {};
+    // Older nodes refuse `free`, and newer ones keep its value if it is omitted.
+    const rest = { name, tag, ...((free || wasFree) && { free }) };
+    if (limit) return { ...rest, rateLimit: { limit: Number(limit), window: '1m' } };
+    return { ...rest, rateLimit: before && before.window !== '1m' ? before : null };
   });
 }
 

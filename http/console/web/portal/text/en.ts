@@ -1,22 +1,67 @@
 // Every text of the portal in English. es.ts has the same names, or it does not compile.
+// Those in the console's preview have their own exports, so that its bundle can omit the rest.
 
 const count = (value: number, one: string, many: string): string =>
   value === 1 ? `1 ${one}` : `${value.toLocaleString('en')} ${many}`;
 
+// A workspace can replace these.
+export const labels = {
+  title: 'API keys',
+  intro: 'Each key lets one program use {workspace} for this account.',
+  newKey: 'New API key',
+  name: 'Name',
+  environment: 'Environment',
+  scopes: 'Permissions',
+  resource: 'Only a part',
+  everything: 'Everything',
+  rotate: 'Renew',
+  revoke: 'Revoke',
+};
+
+export const quota = {
+  usage: 'Your usage',
+  plan: (name: string) => `Plan: ${name}`,
+  most: (rate: string) => `at most ${rate}`,
+  used: (used: string, total: string) => `${used} of ${total} used`,
+  withCredits: (credits: string) => `(credits included: ${credits})`,
+  period: 'This billing period:',
+  fromPlan: 'from the plan',
+  fromCredits: 'from credits',
+  overage: 'over the quota',
+  free: 'Free of charge',
+  freeHelp: 'This key is free of charge, and no quota applies to it.',
+  resetsOn: 'Resets on {time}',
+  spent: 'The quota is used up, so requests are refused.',
+  spentUntilReset: 'The quota is used up, so requests are refused until it resets.',
+  suspended: 'Access is suspended, so requests are refused.',
+  mostPerKey: (rate: string) => `each key at most ${rate}`,
+  expires: 'Access ends on {time}.',
+  expired: 'Access ended on {time}, so requests are refused.',
+  nextPlan: 'Your plan changes to {plan} on {time}.',
+  usedBy: 'Used by',
+  some: (shown: number, all: number) =>
+    `These are ${shown} of ${all} quotas. Open a key to see its own.`,
+  limit: 'Quota',
+  remaining: 'Remaining',
+  credits: 'Credits',
+  debt: 'Over the quota by',
+  resets: 'Resets',
+  origins: 'Allowed websites',
+  per: (span: string) => `every ${span}`,
+  windows: {
+    '': 'in total',
+    day: 'per calendar day',
+    week: 'per calendar week',
+    month: 'per calendar month',
+    year: 'per year',
+    anchored: 'per billing period',
+  } as Record<string, string>,
+};
+
+export const example = 'Lead import';
+
 export const en = {
-  // A workspace can replace these.
-  labels: {
-    title: 'API keys',
-    intro: 'Each key lets one program use {workspace} for this account.',
-    newKey: 'New API key',
-    name: 'Name',
-    environment: 'Environment',
-    scopes: 'Permissions',
-    resource: 'Only a part',
-    everything: 'Everything',
-    rotate: 'Renew',
-    revoke: 'Revoke',
-  },
+  labels,
   actions: {
     save: 'Save',
     cancel: 'Cancel',
@@ -89,42 +134,10 @@ export const en = {
       quota_exceeded: 'quota used up',
     } as Record<string, string>,
   },
-  quota: {
-    usage: 'Your usage',
-    plan: (name: string) => `Plan: ${name}`,
-    most: (rate: string) => `at most ${rate}`,
-    used: (used: string, total: string) => `${used} of ${total} used`,
-    withCredits: (credits: string) => `(credits included: ${credits})`,
-    resetsOn: 'Resets on {time}',
-    spent: 'The quota is used up, so requests are refused.',
-    spentUntilReset: 'The quota is used up, so requests are refused until it resets.',
-    suspended: 'Access is suspended, so requests are refused.',
-    mostPerKey: (rate: string) => `each key at most ${rate}`,
-    expires: 'Access ends on {time}.',
-    expired: 'Access ended on {time}, so requests are refused.',
-    nextPlan: 'Your plan changes to {plan} on {time}.',
-    usedBy: 'Used by',
-    some: (shown: number, all: number) =>
-      `These are ${shown} of ${all} quotas. Open a key to see its own.`,
-    limit: 'Quota',
-    remaining: 'Remaining',
-    credits: 'Credits',
-    debt: 'Over the quota by',
-    resets: 'Resets',
-    origins: 'Allowed websites',
-    per: (span: string) => `every ${span}`,
-    windows: {
-      '': 'in total',
-      day: 'per calendar day',
-      week: 'per calendar week',
-      month: 'per calendar month',
-      year: 'per year',
-      anchored: 'per billing period',
-    } as Record<string, string>,
-  },
+  quota,
   create: {
     limited: 'This key will have only the access chosen below.',
-    example: 'Lead import',
+    example,
     everythingHelp: 'Works for everything in this account.',
     resourceHelp: 'Works only for what you choose here.',
     findScope: 'Find a permission',
