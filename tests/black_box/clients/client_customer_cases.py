@@ -16,6 +16,7 @@ from harness.program import eventually
 
 JSON = {"Content-Type": "application/json"}
 CURRENT = {"period": "current"}
+SPLIT = ("fromPlan", "fromCredits", "overage")
 
 
 class CustomerCases:
@@ -54,6 +55,29 @@ class CustomerCases:
             ("closeCustomer", "closed", "revoked"),
         ):
             self.assertEqual((do(operation)["status"], self.code(token)), (status, code))
+
+    def test_a_statement_says_how_its_units_were_paid(self):
+        who, do = {"workspace": self.workspace(), "id": "ada"}, self.shared.do
+        do("createPlan", **who, body={"slug": "pro", "quota": {"limit": 100, "window": "month"}})
+        do("setCustomer", **who, body={"plan": "pro"})
+        do("creditCustomer", **who, units=30)
+        do("chargeCustomer", **who, cost=135)
+        (statement,) = do("customerStatements", **who, query=CURRENT)["items"]
+        (plan,), (line,) = statement["plans"], statement["lines"]
+        for one in (statement, plan, line):
+            self.assertEqual([one[name] for name in ("plan", *SPLIT)], ["pro", 100, 30, 5])
+        self.assertEqual((statement["status"], plan["included"]), ("active", 100))
+        self.assertEqual((line.get("environment"), line["adjustment"]), (None, False))
+
+    def test_an_unknown_split_differs_from_one_of_no_units(self):
+        stand_in = self.serve()
+        driver = self.driver(url=f"http://127.0.0.1:{stand_in.server_port}")
+        older_format = dict.fromkeys((*SPLIT, "status", "plans", "lines"))
+        items = [{"cost": 0} | more for more in ({}, older_format, dict.fromkeys(SPLIT, 0))]
+        stand_in.answers = [(200, JSON, json.dumps({"items": items, "count": 3}))]
+        found = driver.do("listStatements", workspace="acme")["items"]
+        for name in SPLIT:
+            self.assertEqual([one.get(name) for one in found], [None, None, 0])
 
     def test_a_quota_beside_a_monthly_plan_can_be_for_life(self):
         slug, do = self.workspace(), self.shared.do

@@ -550,6 +550,27 @@ type CustomerPatch struct {
 	Revision      int64               `json:"revision,omitempty"`
 }
 
+type StatementPlan struct {
+	Plan        string    `json:"plan,omitempty"`
+	From        time.Time `json:"from"`
+	Until       time.Time `json:"until"`
+	Included    *int64    `json:"included,omitempty"`
+	Cost        int64     `json:"cost"`
+	FromPlan    int64     `json:"fromPlan"`
+	FromCredits int64     `json:"fromCredits"`
+	Overage     int64     `json:"overage"`
+}
+
+type StatementLine struct {
+	Plan        string `json:"plan,omitempty"`
+	Environment string `json:"environment,omitempty"`
+	Adjustment  bool   `json:"adjustment"`
+	Cost        int64  `json:"cost"`
+	FromPlan    int64  `json:"fromPlan"`
+	FromCredits int64  `json:"fromCredits"`
+	Overage     int64  `json:"overage"`
+}
+
 type Statement struct {
 	ID                       string           `json:"id"`
 	Customer                 string           `json:"customer"`
@@ -570,6 +591,12 @@ type Statement struct {
 	AdjustmentsByEnvironment map[string]int64 `json:"adjustmentsByEnvironment"`
 	Gaps                     []UsageGapPeriod `json:"gaps"`
 	Final                    bool             `json:"final"`
+	FromPlan                 *int64           `json:"fromPlan,omitempty"`
+	FromCredits              *int64           `json:"fromCredits,omitempty"`
+	Overage                  *int64           `json:"overage,omitempty"`
+	Status                   string           `json:"status,omitempty"`
+	Plans                    []StatementPlan  `json:"plans,omitempty"`
+	Lines                    []StatementLine  `json:"lines,omitempty"`
 }
 
 type StatementList struct {

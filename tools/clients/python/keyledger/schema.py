@@ -557,6 +557,31 @@ class CustomerPatch(TypedDict):
     revision: NotRequired[int | None]
 
 
+StatementPlan = TypedDict(
+    "StatementPlan",
+    {
+        "plan": str | None,
+        "from": str,
+        "until": str,
+        "included": int | None,
+        "cost": int,
+        "fromPlan": int,
+        "fromCredits": int,
+        "overage": int,
+    },
+)
+
+
+class StatementLine(TypedDict):
+    plan: str | None
+    environment: str | None
+    adjustment: bool
+    cost: int
+    fromPlan: int
+    fromCredits: int
+    overage: int
+
+
 Statement = TypedDict(
     "Statement",
     {
@@ -579,6 +604,12 @@ Statement = TypedDict(
         "adjustmentsByEnvironment": dict[str, int],
         "gaps": list[UsageGapPeriod],
         "final": bool,
+        "fromPlan": NotRequired[int | None],
+        "fromCredits": NotRequired[int | None],
+        "overage": NotRequired[int | None],
+        "status": NotRequired[str | None],
+        "plans": NotRequired[list[StatementPlan] | None],
+        "lines": NotRequired[list[StatementLine] | None],
     },
 )
 

@@ -602,6 +602,21 @@ export type Statement = {
   };
   gaps: UsageGapPeriod[];
   final: boolean;
+  fromPlan?: number | null;
+  fromCredits?: number | null;
+  overage?: number | null;
+  status?: CustomerStatus | null;
+  plans?: StatementPlan[] | null;
+  lines?: StatementLine[] | null;
+};
+export type StatementLine = {
+  plan: string | null;
+  environment: string | null;
+  adjustment: boolean;
+  cost: number;
+  fromPlan: number;
+  fromCredits: number;
+  overage: number;
 };
 export type StatementList = {
   items: Statement[];
@@ -609,6 +624,16 @@ export type StatementList = {
   endedUntil?: Time;
   seq: number;
   count: number;
+};
+export type StatementPlan = {
+  plan: string | null;
+  from: Time;
+  until: Time;
+  included: number | null;
+  cost: number;
+  fromPlan: number;
+  fromCredits: number;
+  overage: number;
 };
 export type StatementQuery = {
   endedAfter?: TimeParameter;

@@ -24,6 +24,13 @@ await client.customers.update(workspace, "42", { paln: "pro" });
 for (const { cost, adjustments } of (await client.statements.list(workspace)).items) {
   (cost + adjustments).toFixed();
 }
+const [statement] = (await client.statements.list(workspace)).items;
+const { fromPlan, fromCredits, overage, status, plans, lines, ...released } = statement!;
+// A statement as 0.4.0 typed it, such as an application's test data.
+const unsplit: typeof statement = released;
+lines?.map((line) => line.fromPlan + line.overage);
+// @ts-expect-error: older servers and formats have no split
+fromCredits.toFixed();
 
 const verdict = await client.verify("token", { workspace });
 if (verdict.valid) verdict.customer?.plan ?? verdict.owner;
