@@ -6,6 +6,8 @@ keys:read) and STRIPE_API_KEY. It exits with 1 while a statement is unsent, and 
 """
 
 import argparse
+import base64
+import collections
 import concurrent.futures
 import dataclasses
 import datetime
@@ -14,18 +16,29 @@ import fcntl
 import http.client
 import json
 import os
+import queue
+import random
 import sqlite3
+import ssl
 import sys
+import threading
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
-from typing import Any
+from typing import Any, NamedTuple
 
 # Stripe remembers an identifier for 24 hours, and finalizes an invoice an hour after its period.
 REPEAT_SECONDS = 23 * 3600
 INVOICE_SECONDS = 50 * 60
 PARALLEL_REQUESTS = 32
+# Stripe allows 1,000 meter events a second, and a sandbox 25 requests of any kind.
+LIVE_RATE, SANDBOX_RATE = 900, 20
+SECONDS_BEFORE_ATTEMPTS = (0, 0.1, 0.4, 1.2)
+CUSTOMERS_PER_COMMIT = 64
+NO_PLAN = "-"
+FURTHER_PLANS = "*"  # those that a statement has no room to name
+NETWORK_ERRORS = (OSError, ValueError, http.client.HTTPException)
 
 TABLES = """
 PRAGMA secure_delete = ON;
@@ -35,7 +48,42 @@ CREATE TABLE IF NOT EXISTS owed (customer TEXT PRIMARY KEY, units INTEGER);
 CREATE TABLE IF NOT EXISTS unsent (
     id TEXT PRIMARY KEY, owner TEXT, until REAL, units INTEGER, in_doubt_since REAL
 );
+CREATE TABLE IF NOT EXISTS held (id TEXT PRIMARY KEY, workspace TEXT, statement TEXT);
+CREATE TABLE IF NOT EXISTS known (workspace TEXT, kind TEXT, name TEXT);
 """
+
+
+class Line(NamedTuple):
+    plan: str | None  # None if the statement doesn't say
+    environment: str | None
+    is_adjustment: bool
+    units: int  # without those that are known to be prepaid
+
+
+class Statement(NamedTuple):
+    id: str
+    customer: str
+    owner: str | None
+    until: float
+    is_split: bool  # it states its plans, status and prepaid units
+    is_expired: bool
+    hints_at_credits: bool
+    hides_plans: bool
+    lines: list[Line]
+
+
+class Kind(enum.Enum):
+    BILLED = enum.auto()
+    FREE = enum.auto()
+    EXPIRED = enum.auto()
+
+
+@dataclasses.dataclass
+class Lot:
+    """Units that a refund can still take back."""
+
+    kind: Kind
+    units: int
 
 
 @dataclasses.dataclass
@@ -50,96 +98,373 @@ class Unsent:
 class Result(enum.Enum):
     RECEIVED = enum.auto()
     REFUSED = enum.auto()
+    BUSY = enum.auto()
     UNKNOWN = enum.auto()
 
 
-def call(url: str, token: str, form: dict[str, object] | None = None) -> dict[str, Any]:
-    body = urllib.parse.urlencode(form).encode() if form else None
-    request = urllib.request.Request(url, body, {"Authorization": f"Bearer {token}"})
-    with urllib.request.urlopen(request, timeout=60) as response:
-        return dict(json.load(response))
+class UnknownNameError(Exception):
+    pass
 
 
-def billable_units(statement: dict[str, Any], free: set[str]) -> int:
-    parts = statement["environments"], statement["adjustmentsByEnvironment"]
-    waived = sum(part.get(name, 0) for part in parts for name in free)
-    return int(statement["cost"] + statement["adjustments"] - waived)
+def warn(text: str) -> None:
+    print(text, file=sys.stderr)
 
 
-def collect(state: sqlite3.Connection, options: argparse.Namespace) -> None:
-    """Queues the statements that have become final since the last run."""
-    query = "SELECT ended_until FROM progress WHERE workspace = ?"
-    (since,) = state.execute(query, (options.workspace,)).fetchone() or (options.start,)
-    if not since:
-        sys.exit(f"{options.state} has no earlier run. If this is the first, give --start.")
-    url = f"{os.environ['KEYLEDGER_URL']}/v1/workspaces/{options.workspace}/statements"
-    answer = call(f"{url}?endedAfter={urllib.parse.quote(since)}", os.environ["KEYLEDGER_TOKEN"])
-    with state:
-        for item in sorted(answer["items"], key=lambda item: str(item["until"])):
-            if not state.execute("INSERT OR IGNORE INTO seen VALUES (?)", (item["id"],)).rowcount:
+def read_lines(item: dict[str, Any]) -> list[Line]:
+    if item.get("lines") is not None:
+        return [
+            Line(
+                i["plan"] or NO_PLAN,
+                i["environment"],
+                i["adjustment"],
+                i["cost"] - i["fromCredits"],
+            )
+            for i in item["lines"]
+        ]
+    lines = []
+    for total, parts in (("cost", "environments"), ("adjustments", "adjustmentsByEnvironment")):
+        shares = item[parts] | {None: item[total] - sum(item[parts].values())}
+        lines += [Line(None, name, total != "cost", units) for name, units in shares.items()]
+    return lines
+
+
+def read_object(item: dict[str, Any]) -> Statement | dict[str, Any]:
+    """Shrinks each statement during parsing, because one response can hold a million."""
+    if not isinstance(item.get("adjustmentsByEnvironment"), dict):
+        return item
+    is_over_limit = item["included"] is not None and item["cost"] > item["included"]
+    parts = (item.get("lines") or []) + (item.get("plans") or [])
+    return Statement(
+        id=item["id"],
+        customer=item["customer"],
+        owner=item["owner"],
+        until=datetime.datetime.fromisoformat(item["until"].replace("Z", "+00:00")).timestamp(),
+        is_split=item.get("lines") is not None,
+        is_expired=item.get("status") == "expired",
+        hints_at_credits=item["credits"] > 0 or is_over_limit,
+        hides_plans=any(part["plan"] == FURTHER_PLANS for part in parts),
+        lines=[line for line in read_lines(item) if line.units],
+    )
+
+
+class Collector:
+    """Works out what each statement owes, and queues it."""
+
+    def __init__(
+        self, state: sqlite3.Connection, options: argparse.Namespace, tls: ssl.SSLContext
+    ) -> None:
+        self.state, self.options = state, options
+        self.opener = urllib.request.build_opener(urllib.request.HTTPSHandler(context=tls))
+        self.needs_split = bool(options.skip_plan or options.skip_expired)
+        self.queued_without_split = 0
+
+    def get(self, path: str) -> dict[str, Any]:
+        url = f"{os.environ['KEYLEDGER_URL']}/v1/workspaces/{self.options.workspace}/{path}"
+        headers = {"Authorization": f"Bearer {os.environ['KEYLEDGER_TOKEN']}"}
+        with self.opener.open(urllib.request.Request(url, None, headers), timeout=60) as response:
+            return dict(json.loads(response.read().decode(), object_hook=read_object))
+
+    def check_names(self, kind: str, given: list[str], existing: set[str]) -> None:
+        """A name that has passed once stays valid, so that deleting a plan doesn't stop billing."""
+        query = "SELECT 1 FROM known WHERE workspace = ? AND kind = ? AND name = ?"
+        for name in given:
+            row = self.options.workspace, kind, name
+            if self.state.execute(query, row).fetchone():
                 continue
-            # Stripe bills a negative sum as 0, so that part of a refund waits for later usage.
-            query = "SELECT units FROM owed WHERE customer = ?"
-            (owed,) = state.execute(query, (item["customer"],)).fetchone() or (0,)
-            units = billable_units(item, set(options.free)) - owed
-            state.execute("REPLACE INTO owed VALUES (?, ?)", (item["customer"], max(-units, 0)))
-            if units < 0:
-                print(f"{item['id']}: {-units} refunded units come off the next statement")
-            if units > 0:
-                until = datetime.datetime.fromisoformat(item["until"].replace("Z", "+00:00"))
-                row = item["id"], item["owner"], until.timestamp(), units
-                state.execute("INSERT INTO unsent VALUES (?, ?, ?, ?, NULL)", row)
-        progress = options.workspace, answer["endedUntil"]
-        state.execute("REPLACE INTO progress VALUES (?, ?)", progress)
+            if name not in existing:
+                choices = ", ".join(sorted(existing))
+                raise UnknownNameError(f"the workspace has no {kind} {name!r} (it has: {choices})")
+            self.state.execute("INSERT INTO known VALUES (?, ?, ?)", row)
+
+    def check_options(self, answer: dict[str, Any]) -> None:
+        lines = [line for item in answer["items"] for line in item.lines]
+        environments = {line.environment for line in lines} | set(answer["environments"])
+        self.check_names("environment", self.options.free, environments - {None})
+        if self.options.skip_plan:
+            plans = {plan["slug"] for plan in self.get("plans")["items"]} | {NO_PLAN}
+            plans |= {line.plan for line in lines if line.plan}
+            self.check_names("plan", self.options.skip_plan, plans)
+
+    def kind_of(self, item: Statement, line: Line) -> Kind:
+        if line.environment in self.options.free or line.plan in self.options.skip_plan:
+            return Kind.FREE
+        return Kind.EXPIRED if item.is_expired and self.options.skip_expired else Kind.BILLED
+
+    def book(self, item: Statement, lots: list[Lot]) -> tuple[int, bool]:
+        """Adds a statement to the customer's lots. Refunds take the newest that they can concern.
+
+        Returns the units to bill, and whether the lots covered every refund.
+        """
+
+        def order(line: Line) -> tuple[bool, ...]:
+            # The order within a period is unknown. Billed units go on top, to be refunded first.
+            is_billed = self.kind_of(item, line) is Kind.BILLED
+            return not line.is_adjustment, line.units < 0, is_billed, line.environment is None
+
+        units, is_covered = 0, True
+        for line in sorted(item.lines, key=order):
+            kind = self.kind_of(item, line)
+            if kind is Kind.FREE and item.is_split:
+                continue  # their refunds stand on free lines too
+            if line.units > 0:
+                lots.append(Lot(kind, line.units))
+                units += line.units if kind is Kind.BILLED else 0
+                continue
+            left = -line.units
+            for lot in reversed(lots):
+                # Below format 6, a refund to the customer names no environment.
+                if line.environment is None or (lot.kind is Kind.FREE) == (kind is Kind.FREE):
+                    taken = min(left, lot.units)
+                    lot.units -= taken
+                    left -= taken
+                    units -= taken if lot.kind is Kind.BILLED else 0
+            is_covered &= left == 0 or kind is Kind.FREE
+        return units, is_covered
+
+    def earlier_statements(self, item: Statement) -> list[Statement]:
+        """Oldest first. An erased owner's can't be found, but no later statement is billed."""
+        if item.owner is None:
+            return []
+        try:
+            answer = self.get(f"customers/{urllib.parse.quote(item.owner, safe='')}/statements")
+        except urllib.error.HTTPError as error:
+            if error.code != 404:
+                raise
+            warn(f"{item.id}: its owner is gone, so refunds for earlier periods aren't deducted")
+            return []
+        return [
+            i
+            for i in reversed(answer["items"])
+            if i.customer == item.customer and i.until < item.until
+        ]
+
+    def billable_units(self, item: Statement) -> int:
+        if not self.options.free and not self.needs_split:
+            return sum(line.units for line in item.lines)
+        units, is_covered = self.book(item, [])
+        if is_covered:
+            return units
+        # A refund of units that were never billed must not come off the bill.
+        lots: list[Lot] = []
+        for earlier in self.earlier_statements(item):
+            self.book(earlier, lots)
+        return self.book(item, lots)[0]
+
+    def enqueue(self, item: Statement) -> None:
+        billable = self.billable_units(item)
+        stated = sum(i.units for i in item.lines if self.kind_of(item, i) is Kind.BILLED)
+        if billable > stated:
+            print(f"{item.id}: {billable - stated} refunded units had never been billed")
+        skipped = sum(i.units for i in item.lines if self.kind_of(item, i) is Kind.EXPIRED)
+        if skipped > 0:
+            print(f"{item.id}: {skipped} units aren't billed, because the customer has expired")
+        if billable > 0 and not item.is_split:
+            self.queued_without_split += 1
+            if item.hints_at_credits:
+                warn(f"{item.id} ({billable} units): credits may have paid for some of them")
+        # Stripe bills a negative sum as 0, so that part of a refund waits for later usage.
+        query = "SELECT units FROM owed WHERE customer = ?"
+        (owed,) = self.state.execute(query, (item.customer,)).fetchone() or (0,)
+        units = billable - owed
+        self.state.execute("REPLACE INTO owed VALUES (?, ?)", (item.customer, max(-units, 0)))
+        if owed and billable > 0:
+            print(f"{item.id}: {min(owed, billable)} units come off for earlier refunds")
+        if units < 0:
+            print(f"{item.id}: {-units} refunded units come off the next statement")
+        if units > 0:
+            row = item.id, item.owner, item.until, units
+            self.state.execute("INSERT INTO unsent VALUES (?, ?, ?, ?, NULL)", row)
+
+    def must_hold(self, item: Statement) -> bool:
+        if item.hides_plans and self.options.skip_plan:
+            return True
+        if item.is_split or not self.needs_split:
+            return False
+        return any(self.kind_of(item, line) is Kind.BILLED for line in item.lines)
+
+    def release_held(self) -> None:
+        query = "SELECT statement FROM held WHERE workspace = ? ORDER BY rowid"
+        for (text,) in self.state.execute(query, (self.options.workspace,)).fetchall():
+            item = Statement(**json.loads(text))
+            self.enqueue(item._replace(lines=[Line(*line) for line in item.lines]))
+            self.state.execute("DELETE FROM held WHERE id = ?", (item.id,))
+
+    def collect(self) -> None:
+        """Queues the statements that have become final since the last run: all of them, or none."""
+        state, options = self.state, self.options
+        query = "SELECT ended_until FROM progress WHERE workspace = ?"
+        (since,) = state.execute(query, (options.workspace,)).fetchone() or (options.start,)
+        if not since:
+            sys.exit(f"{options.state} has no earlier run. If this is the first, give --start.")
+        answer = self.get(f"statements?endedAfter={urllib.parse.quote(since)}")
+        with state:
+            self.check_options(answer)
+            if options.bill_held:
+                self.release_held()
+            for item in sorted(answer["items"], key=lambda item: float(item.until)):
+                if not state.execute("INSERT OR IGNORE INTO seen VALUES (?)", (item.id,)).rowcount:
+                    continue
+                if self.must_hold(item) and not options.bill_held:
+                    row = item.id, options.workspace, json.dumps(item._asdict())
+                    state.execute("INSERT INTO held VALUES (?, ?, ?)", row)
+                else:
+                    self.enqueue(item)
+            progress = options.workspace, answer["endedUntil"]
+            state.execute("REPLACE INTO progress VALUES (?, ?)", progress)
+        if self.queued_without_split:
+            warn(
+                f"{self.queued_without_split} of the statements can't tell prepaid units apart, "
+                "so any that credits paid for are billed again. That takes ledger format 6."
+            )
 
 
-def send(item: Unsent, options: argparse.Namespace) -> tuple[Result, str]:
-    now = time.time()
-    if item.owner is None:
-        return Result.REFUSED, "its owner was erased; bill it yourself, then give --sent"
-    if item.in_doubt_since and now - item.in_doubt_since > REPEAT_SECONDS:
-        return Result.UNKNOWN, "Stripe may have it; look there, then give --sent or --resend"
-    form = {
-        "event_name": options.event,
-        "identifier": item.id,
-        # Stripe would accept an event for a finalized invoice, and never bill it.
-        "timestamp": int(item.until - 1 if now < item.until + INVOICE_SECONDS else now),
-        "payload[stripe_customer_id]": item.owner,
-        "payload[value]": item.units,
-    }
-    try:
-        call(f"{options.stripe}/v1/billing/meter_events", os.environ["STRIPE_API_KEY"], form)
-    except urllib.error.HTTPError as error:
-        text = error.read().decode(errors="replace")
-        if error.code == 400 and f"already exists with identifier {item.id}" in text:
-            return Result.RECEIVED, ""
-        result = Result.REFUSED if 400 <= error.code < 500 else Result.UNKNOWN
-        return result, f"Stripe answered {error.code}: {text}"
-    except (OSError, ValueError, http.client.HTTPException) as error:
-        return Result.UNKNOWN, f"no answer from Stripe: {error}"
-    return Result.RECEIVED, ""
+class Connection:
+    """Stays open, which urllib's connections can't, and follows the same proxy variables."""
+
+    def __init__(self, origin: str, tls: ssl.SSLContext) -> None:
+        url = peer = urllib.parse.urlsplit(f"{origin}/v1/billing/meter_events")
+        if url.scheme not in ("http", "https") or not url.hostname:
+            raise ValueError(f"--stripe is not an HTTP URL: {origin}")
+        self.target = url.path
+        self.headers = {
+            "Authorization": f"Bearer {os.environ['STRIPE_API_KEY']}",
+            "Content-Type": "application/x-www-form-urlencoded",
+            "User-Agent": "keyledger-stripe-meter",
+        }
+        proxy, login = urllib.request.getproxies().get(url.scheme), {}
+        if proxy and not urllib.request.proxy_bypass(url.netloc):
+            scheme, _, rest = proxy.rpartition("://")
+            user, _, address = rest.rpartition("@")
+            peer = urllib.parse.urlsplit(f"{scheme or url.scheme}://{address}")
+            if user:
+                secret = base64.b64encode(urllib.parse.unquote_to_bytes(user)).decode()
+                login["Proxy-Authorization"] = f"Basic {secret}"
+        self.http = (
+            http.client.HTTPSConnection(peer.netloc, timeout=60, context=tls)
+            if "https" in (url.scheme, peer.scheme)
+            else http.client.HTTPConnection(peer.netloc, timeout=60)
+        )
+        if peer is not url and url.scheme == "https":
+            self.http.set_tunnel(url.netloc, headers=login)
+        elif peer is not url:
+            self.target = url.geturl()
+            self.headers |= login
+
+    def post(self, form: dict[str, object]) -> tuple[int, str]:
+        try:
+            self.http.request("POST", self.target, urllib.parse.urlencode(form), self.headers)
+            response = self.http.getresponse()
+            return response.status, response.read().decode(errors="replace")
+        except NETWORK_ERRORS:
+            self.http.close()  # the next request reconnects
+            raise
 
 
-def send_all(state: sqlite3.Connection, options: argparse.Namespace) -> bool:
-    """True if nothing is left. A statement that fails doesn't hold up the others."""
-    unsent = [Unsent(*row) for row in state.execute("SELECT * FROM unsent ORDER BY until DESC")]
+Outcomes = list[tuple[Unsent, Result, str]]
+
+
+class Stripe:
+    """Its threads share one pace, and have a connection each."""
+
+    def __init__(self, options: argparse.Namespace, tls: ssl.SSLContext) -> None:
+        self.options, self.tls, self.local = options, tls, threading.local()
+        is_sandbox = os.environ["STRIPE_API_KEY"].startswith(("sk_test_", "rk_test_"))
+        self.interval = 1 / (SANDBOX_RATE if is_sandbox else LIVE_RATE)
+        self.turn, self.next_turn = threading.Lock(), 0.0
+
+    def wait_for_turn(self) -> None:
+        with self.turn:
+            now = time.monotonic()
+            if now < self.next_turn:
+                time.sleep(self.next_turn - now)
+            self.next_turn = max(now, self.next_turn) + self.interval
+
+    def attempt(self, item: Unsent) -> tuple[Result, str]:
+        self.wait_for_turn()
+        now = time.time()
+        is_late = now >= item.until + INVOICE_SECONDS
+        form = {
+            "event_name": self.options.event,
+            "identifier": item.id,
+            # Stripe would accept an event for a finalized invoice, and never bill it.
+            "timestamp": int(now if is_late else item.until - 1),
+            "payload[stripe_customer_id]": item.owner,
+            "payload[value]": item.units,
+        }
+        try:
+            if not hasattr(self.local, "connection"):
+                self.local.connection = Connection(self.options.stripe, self.tls)
+            status, text = self.local.connection.post(form)
+            if 200 <= status < 300:
+                json.loads(text)  # a proxy's page is no receipt
+                note = "sent late, so it goes on the next invoice"
+                return Result.RECEIVED, note if is_late else ""
+        except NETWORK_ERRORS as error:
+            return Result.UNKNOWN, f"no answer from Stripe: {error}"
+        if status == 400 and f"already exists with identifier {item.id}" in text:
+            note = "confirmed late; it may be on the next invoice"
+            return Result.RECEIVED, note if is_late else ""
+        reason = f"Stripe answered {status}: {text}"
+        if status in (409, 429):
+            return Result.BUSY, reason
+        return Result.REFUSED if 400 <= status < 500 else Result.UNKNOWN, reason
+
+    def send(self, item: Unsent) -> tuple[Result, str]:
+        if item.owner is None:
+            return Result.REFUSED, "its owner was erased; bill it yourself, then give --sent"
+        if item.in_doubt_since and time.time() - item.in_doubt_since > REPEAT_SECONDS:
+            return Result.UNKNOWN, "Stripe may have it; look there, then give --sent or --resend"
+        is_in_doubt = False
+        for pause in SECONDS_BEFORE_ATTEMPTS:
+            if pause:
+                time.sleep(random.uniform(pause, 2 * pause))
+            result, reason = self.attempt(item)
+            if result is Result.RECEIVED:
+                return result, reason
+            if result is Result.REFUSED:
+                break
+            is_in_doubt |= result is Result.UNKNOWN
+        return Result.UNKNOWN if is_in_doubt else Result.REFUSED, reason
+
+    def send_in_turn(self, items: list[Unsent]) -> Outcomes:
+        """Stripe takes one call at a time for each customer."""
+        return [(item, *self.send(item)) for item in items]
+
+
+def send_all(state: sqlite3.Connection, stripe: Stripe) -> None:
+    """A statement that fails or hangs doesn't hold up other customers."""
+    by_owner = collections.defaultdict(list)
+    # The nearest deadline comes first, and those that have passed come last.
+    query = "SELECT * FROM unsent ORDER BY until <= ?, until"
+    for row in state.execute(query, (time.time() - INVOICE_SECONDS,)):
+        item = Unsent(*row)
+        by_owner[item.owner].append(item)
+    waiting, running = collections.deque(by_owner.values()), 0
+    done: queue.SimpleQueue[concurrent.futures.Future[Outcomes]] = queue.SimpleQueue()
     doubt = "UPDATE unsent SET in_doubt_since = ? WHERE id = ?"
-    with concurrent.futures.ThreadPoolExecutor(PARALLEL_REQUESTS) as pool:
-        for first in range(0, len(unsent), PARALLEL_REQUESTS):
-            batch = unsent[first : first + PARALLEL_REQUESTS]
-            # This is on disk before the requests, in case the process dies during one.
-            with state:
-                state.executemany(doubt, [(i.in_doubt_since or time.time(), i.id) for i in batch])
-            results = pool.map(lambda item: send(item, options), batch)
-            with state:
-                for item, (result, reason) in zip(batch, results, strict=True):
-                    if result is Result.RECEIVED:
-                        state.execute("DELETE FROM unsent WHERE id = ?", (item.id,))
-                        continue
-                    if result is Result.REFUSED:
-                        state.execute(doubt, (item.in_doubt_since, item.id))
-                    print(f"{item.id} ({item.units} units): {reason}", file=sys.stderr)
-    return state.execute("SELECT 1 FROM unsent").fetchone() is None
+    pool = concurrent.futures.ThreadPoolExecutor(PARALLEL_REQUESTS)
+    try:
+        while waiting or running:
+            if waiting and running <= CUSTOMERS_PER_COMMIT:
+                batch = [waiting.popleft() for _ in range(min(len(waiting), CUSTOMERS_PER_COMMIT))]
+                marks = [(i.in_doubt_since or time.time(), i.id) for items in batch for i in items]
+                # This is on disk before the requests, in case the process dies during one.
+                with state:
+                    state.executemany(doubt, marks)
+                for items in batch:
+                    pool.submit(stripe.send_in_turn, items).add_done_callback(done.put)
+                running += len(batch)
+            for item, result, reason in done.get().result():
+                if reason:
+                    warn(f"{item.id} ({item.units} units): {reason}")
+                if result is Result.RECEIVED:
+                    state.execute("DELETE FROM unsent WHERE id = ?", (item.id,))
+                elif result is Result.REFUSED:
+                    state.execute(doubt, (item.in_doubt_since, item.id))
+            running -= 1
+    finally:
+        pool.shutdown(cancel_futures=True)
+        state.commit()
 
 
 def parse_options() -> argparse.Namespace:
@@ -150,6 +475,15 @@ def parse_options() -> argparse.Namespace:
     add("--start", metavar="TIME", help="only in the first run: skip periods that ended by then")
     add("--event", default="api_usage", help="the meter's event name (default: api_usage)")
     add("--free", action="append", default=[], metavar="ENVIRONMENT", help="don't bill this one")
+    add(
+        "--skip-plan",
+        action="append",
+        default=[],
+        metavar="PLAN",
+        help=f"don't bill units used on this plan; {NO_PLAN} stands for no plan",
+    )
+    add("--skip-expired", action="store_true", help="don't bill customers who have expired")
+    add("--bill-held", action="store_true", help="bill statements that a --skip option has held")
     add("--sent", metavar="ID", help="this statement has been billed")
     add("--resend", metavar="ID", help="Stripe has not received this statement")
     add("--stripe", default="https://api.stripe.com", metavar="URL")
@@ -168,14 +502,28 @@ def main() -> int:
         state.executescript(TABLES)
         with state:
             state.execute("DELETE FROM unsent WHERE id = ?", (options.sent,))
+            state.execute("DELETE FROM held WHERE id = ?", (options.sent,))
             state.execute("UPDATE unsent SET in_doubt_since = NULL WHERE id = ?", (options.resend,))
-        is_collected = True
+        # Loading the system's certificates costs far more than a request.
+        tls = ssl.create_default_context()
+        is_collected = False
         try:
-            collect(state, options)
-        except (OSError, ValueError, http.client.HTTPException) as error:
-            print(f"can't read the statements: {error}", file=sys.stderr)
-            is_collected = False
-        return 0 if send_all(state, options) and is_collected else 1
+            Collector(state, options, tls).collect()
+            is_collected = True
+        except UnknownNameError as error:
+            warn(f"no new statement is billed, because {error}")
+        except NETWORK_ERRORS as error:
+            warn(f"can't read the statements: {error}")
+        send_all(state, Stripe(options, tls))
+        held = state.execute("SELECT id FROM held").fetchall()
+        for (name,) in held:
+            warn(
+                f"{name}: held, because --skip-plan and --skip-expired need a period that is all "
+                "in ledger format 6, and names all its plans; "
+                "bill it yourself and give --sent, or give --bill-held"
+            )
+        is_sent = not held and state.execute("SELECT 1 FROM unsent").fetchone() is None
+        return 0 if is_collected and is_sent else 1
 
 
 if __name__ == "__main__":

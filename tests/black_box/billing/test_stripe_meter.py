@@ -1,93 +1,45 @@
-"""tools/billing/stripe_meter.py, against a mock with the rules of Stripe's meter events."""
+"""tools/billing/stripe_meter.py, between a real server and a mock of Stripe."""
 
-import collections
-import datetime
-import http.server
-import json
-import os
-import sys
-import threading
 import urllib.parse
 
 from harness.cases import seconds_of
-from harness.moved_clock import DAY, HOUR
-from harness.program import PATIENCE, ROOT, eventually, run_command
-from limits.limit_cases import LimitCase
+from harness.moved_clock import HOUR
+from harness.program import eventually
+from limits.limit_cases import LimitCase, quota
+
+from billing.stripe_mock import Stripe, run_script, serve
+
+START = ("--start", "2025-09-01T00:00:00Z")
 
 
-class Stripe(http.server.HTTPServer):
-    """All its subscriptions renew on the first of the month."""
+class MeterCase(LimitCase):
+    """A class has one test, because its clock must start in September."""
 
-    def __init__(self, clock):
-        super().__init__(("127.0.0.1", 0), MeterEvents)
-        self.clock, self.identifiers = clock, {}
-        self.usage = collections.defaultdict(collections.Counter)
-        self.faults = {}  # by customer: a status, or "lost" for an answer that never arrives
-
-    def take(self, event):
-        now, name, moment = self.clock.now(), event["identifier"], int(event["timestamp"])
-        if len(name) > 100 or not now - 35 * DAY <= moment <= now + 300:
-            return 400, "Invalid identifier or timestamp."
-        if now < self.identifiers.get(name, 0) + DAY:
-            return 400, f"An event already exists with identifier {name}."
-        self.identifiers[name] = now
-        month, last_open = (
-            f"{datetime.datetime.fromtimestamp(time, datetime.UTC):%Y-%m}"
-            for time in (moment, now - HOUR)
-        )
-        # An event for a finalized invoice is accepted, and never billed.
-        if month >= last_open:
-            self.usage[event["payload[stripe_customer_id]"]][month] += int(event["payload[value]"])
-        return 200, ""
-
-    def invoices(self):
-        return {
-            customer: {month: max(units, 0) for month, units in months.items()}
-            for customer, months in self.usage.items()
-        }
-
-
-class MeterEvents(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
-        form = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        event = dict(urllib.parse.parse_qsl(form))
-        fault = self.server.faults.get(event["payload[stripe_customer_id]"])
-        if (self.path, self.headers["Authorization"]) != ("/v1/billing/meter_events", "Bearer sk"):
-            fault = 401
-        status, message = (fault, "No.") if isinstance(fault, int) else self.server.take(event)
-        if fault != "lost":
-            self.send_response(status)
-            self.end_headers()
-            self.wfile.write(
-                json.dumps({"error": {"message": message}} if message else {}).encode()
-            )
-
-    def log_message(self, *_):
-        pass
-
-
-class Meter(LimitCase):
     def setUp(self):
         super().setUp()
-        self.stripe = Stripe(self.clock)
-        threading.Thread(target=self.stripe.serve_forever, args=(0.01,), daemon=True).start()
-        self.addCleanup(self.stripe.server_close)
-        self.addCleanup(self.stripe.shutdown)
+        self.stripe = serve(self, Stripe(self.clock))
         self.shop = f"/v1/workspaces/{self.home}"
 
     def run_job(self, *more, status=0):
-        environment = os.environ | self.clock.environment
-        environment |= {"STRIPE_API_KEY": "sk", "no_proxy": "*"}
-        environment |= {"KEYLEDGER_URL": f"http://127.0.0.1:{self.server.port}"}
+        environment = {"KEYLEDGER_URL": f"http://127.0.0.1:{self.server.port}"}
         environment |= {"KEYLEDGER_TOKEN": self.server.root_token}
-        command = [sys.executable, ROOT / "tools/billing/stripe_meter.py", "--free", "test"]
-        command += ["--workspace", self.home, "--state", self.server.directory / "stripe.db"]
-        command += ["--stripe", f"http://127.0.0.1:{self.stripe.server_port}", *more]
-        done = run_command(
-            command, env=environment, capture_output=True, text=True, timeout=60 * PATIENCE
-        )
+        options = ["--workspace", self.home, "--state", self.server.directory / "stripe.db"]
+        done = run_script(self.stripe, [*options, "--free", "test", *more], environment)
         self.assertEqual(done.returncode, status, done.stderr)
         return done.stderr
+
+    def put(self, owner, status=201, **fields):
+        self.expect(self.root.put(f"{self.shop}/customers/{owner}", fields), status)
+
+    def do(self, owner, action, **body):
+        self.expect(self.root.post(f"{self.shop}/customers/{owner}:{action}", body))
+
+    def use(self, owner, units, environment="live"):
+        self.charge(self.key(self.home, owner=owner, environment=environment), units)
+
+    def plan(self, slug, limit):
+        body = {"slug": slug, "quota": quota(limit, "month")}
+        self.expect(self.root.post(f"{self.shop}/plans", body), 201)
 
     def begin(self, month):
         self.clock.move_to(seconds_of(f"{month}-01T00:05:00Z"))
@@ -98,6 +50,8 @@ class Meter(LimitCase):
 
         eventually(are_final, 20, "final statements")
 
+
+class Meter(MeterCase):
     def test_each_unit_is_on_one_invoice_whatever_fails(self):
         keys = {}
         for owner in ("a &b", "repeated", "in doubt", "never arrived", "refused"):
@@ -108,12 +62,12 @@ class Meter(LimitCase):
             self.charge(keys[owner], 400)
         self.charge(self.key(self.home, owner="a &b", environment="test"), 7)
         self.assertIn("--start", self.run_job(status=1))
-        self.run_job("--start", "2025-09-01T00:00:00Z")
+        self.run_job(*START)
 
         self.begin("2025-10")
         faults = {"repeated": "lost", "in doubt": "lost", "never arrived": 503, "refused": 429}
         self.stripe.faults = faults
-        self.assertEqual(len(self.run_job(status=1).splitlines()), 4)
+        self.assertEqual(self.run_job(status=1).count("stmt_"), 4)
         del faults["repeated"]
         self.assertEqual(len(self.run_job(status=1).splitlines()), 3)
         faults.clear()
@@ -121,7 +75,8 @@ class Meter(LimitCase):
         self.assertEqual(self.run_job(status=1).count("Stripe may have it"), 2)
         items = self.expect(self.root.get(f"{self.shop}/statements"))["items"]
         ids = {item["owner"]: item["id"] for item in items}
-        self.run_job("--sent", ids["in doubt"], "--resend", ids["never arrived"])
+        said = self.run_job("--sent", ids["in doubt"], "--resend", ids["never arrived"])
+        self.assertIn(f"{ids['never arrived']} (400 units): sent late", said)
 
         self.refund(keys["a &b"], 300)
         self.begin("2025-11")
@@ -130,8 +85,85 @@ class Meter(LimitCase):
         self.begin("2025-12")
         self.run_job()
         self.clock.move(25 * HOUR)
-        self.run_job("--start", "2025-09-01T00:00:00Z")
+        self.run_job(*START)
         expected = {"a &b": {"2025-09": 400, "2025-11": 700}}
         expected |= {"repeated": {"2025-09": 400}, "in doubt": {"2025-09": 400}}
         expected |= {"never arrived": {"2025-10": 400}, "refused": {"2025-10": 400}}
+        self.assertEqual(self.stripe.invoices(), expected)
+
+
+class OlderLedger(MeterCase):
+    arguments = (*MeterCase.arguments, "--format-max", "5")
+
+    def test_an_older_ledger_gets_warnings_and_no_refund_of_free_units(self):
+        self.plan("basic", 100)
+        self.put("prepaid", plan="basic")
+        self.do("prepaid", "credit", units=500)
+        for owner in ("early", "late"):
+            self.put(owner)
+            self.use(owner, 10)
+            self.use(owner, 100, "test")
+        self.do("early", "refund", cost=100)
+
+        self.begin("2025-10")
+        self.assertIn("no environment 'tset'", self.run_job(*START, "--free", "tset", status=1))
+        self.assertIn("no plan 'basci'", self.run_job(*START, "--skip-plan", "basci", status=1))
+        self.assertEqual(self.run_job(*START, "--skip-plan", "basic", status=1).count("held,"), 2)
+        self.assertEqual(self.stripe.invoices(), {})
+        self.run_job("--bill-held")
+        self.do("late", "refund", cost=100)
+        for owner in ("prepaid", "early", "late"):
+            self.use(owner, 400)
+
+        self.begin("2025-11")
+        self.assertEqual(self.run_job().count("credits may have paid"), 1)
+        expected = {"prepaid": {"2025-10": 400}, "early": {"2025-10": 400}}
+        expected |= {"late": {"2025-09": 10, "2025-10": 390}}
+        self.assertEqual(self.stripe.invoices(), expected)
+
+
+class Split(MeterCase):
+    def test_prepaid_trial_and_test_units_stay_off_the_invoice(self):
+        options = (*START, "--skip-plan", "trial", "--skip-expired")
+        self.plan("trial", 100)
+        self.plan("basic", 100)
+        self.plan("pro", 1000)
+        for owner in ("prepaid", "refunded"):
+            self.put(owner, plan="basic")
+            self.do(owner, "credit", units=500)
+        self.use("refunded", 400)
+        self.put("debtor", quota=quota(0, "never"))
+        self.use("debtor", 30)
+        for owner, plan in (("buyer", "trial"), ("lapsed", "trial"), ("lapsed-pro", "pro")):
+            self.put(owner, plan=plan, expiresAt="14d")
+            self.use(owner, 90)
+        for owner in ("early", "late"):
+            self.put(owner)
+            self.use(owner, 10)
+        self.clock.move(HOUR)
+        self.put("buyer", 200, plan="pro", expiresAt=None)
+        self.use("buyer", 25)
+        for owner in ("early", "late"):
+            self.use(owner, 100, "test")
+        self.do("early", "refund", cost=100)
+
+        self.begin("2025-10")
+        self.assertEqual(self.run_job(*options), "")
+        self.do("late", "refund", cost=100)
+        self.do("refunded", "refund", cost=400)
+        self.do("debtor", "credit", units=30)
+        self.put("refunded", 200, plan="pro")
+        for owner in ("prepaid", "refunded", "debtor", "early", "late"):
+            self.use(owner, 400)
+
+        self.begin("2025-11")
+        self.assertEqual(self.run_job(*options), "")
+        expected = {
+            "prepaid": {"2025-10": 100},
+            "refunded": {"2025-09": 100, "2025-10": 300},
+            "debtor": {"2025-09": 30, "2025-10": 370},
+            "buyer": {"2025-09": 25},
+            "early": {"2025-09": 10, "2025-10": 400},
+            "late": {"2025-09": 10, "2025-10": 400},
+        }
         self.assertEqual(self.stripe.invoices(), expected)
