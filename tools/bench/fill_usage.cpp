@@ -85,6 +85,7 @@ public:
 
     void create_customers(std::size_t keys) {
         const QuotaLimit quota{1'000'000'000, {}, false, CalendarUnit::month, "UTC"};
+        add(RaiseFormat{split_format});
         add(CreatePlan{"bench", "pro", {.name = "Pro", .quota = quota}});
         const std::size_t customers = keys / 10;
         for (std::size_t i = 0; i < customers; ++i) {

@@ -70,6 +70,14 @@ def slowest(prefix: str) -> Read:
     return read
 
 
+def added_wait(document: Document) -> float:
+    def wait(name: str) -> float:
+        rounds = document["results"][name]
+        return float(statistics.median(max(one["check"], one["quota"]) for one in rounds))
+
+    return wait("changes of plan") - wait("nothing")
+
+
 def to_postgres(question: str) -> Read:
     def time_of(figure: str) -> Read:
         return at("rounds", question, pick=lambda r: statistics.median(b[figure] for _, b in r))
@@ -232,6 +240,7 @@ GOALS = (
     Bound("ranking", "the top ten users, ms", slowest("top ten"), most=200),
     Bound("statements", "all statements, ms", slowest("all"), most=5000),
     Bound("statements", "one statement, ms", slowest("one"), most=20),
+    Bound("plan-change", "what it adds to the slowest other check, ms", added_wait, most=10),
     Bound("pages", "the worst waiting time / its goal", slowest_page, most=1),
     Bound(
         "proofs", "events verified a second", at("verify", pick=statistics.median), least=500_000
