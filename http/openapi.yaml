@@ -11306,7 +11306,8 @@ components:
         - `IdentitySet`: the new identity document
         - `RetentionSet`: the new retention rule
         - `UsageSummarized`: the checks of each key so far, as a total and by day. From format 6 on, customers have
-          `paid`, with `fromPlan`, `fromCredits` and `overage` by `day` and `environment`
+          `paid`, with `fromPlan`, `fromCredits` and `overage` by `day` and `environment`. Leave an `environment` that
+          begins with `#` out of any sum: it is a note for recounts
         - `DetailsRemoved`: which details (`uses` of keys or `reads` of the history) are removed from events
           before the event `until`
         - `EventsArchived`: an archive (`label`) has all events before the event `until`

@@ -37,9 +37,11 @@ std::string cost_detail(const JsonValue& row) {
         return "refunded " + refunded->text + " to " + id + ", " + remaining->text + " left";
     if (const JsonValue* const billed = row.find("billed"); billed && row.find("usedAt")) {
         std::string parts;
-        for (const JsonValue& part : billed->items)
+        const JsonValue* const traded = billed->find("traded");
+        for (const JsonValue& part : (traded ? traded : billed)->items)
             if (part.kind == JsonKind::number && part.text != "0")
                 append(parts, ", ", part.name + " " + part.text);
+        if (traded) parts += " passed to another environment";
         return "changed the bill of " + id + ": " + parts;
     }
     return "charged " + cost + " to " + id + ", " + remaining->text + " left";

@@ -296,11 +296,20 @@ private:
         writer_.end_object();
     }
 
+    void write_billed_sums(const BilledUse& bill) {
+        writer_.field("allowed", bill.checks)
+            .field("units", bill.units)
+            .field("refunded", bill.refunded)
+            .field("refundedLate", bill.refunded_late);
+        if (bill.has_split) write_split(bill);
+    }
+
     // It adds nothing to the customer's sums.
-    void write_trade(const PaidUnits& units) {
-        write_split(0, 0, 0);
+    void write_trade(BilledUse bill) {
+        write_billed_sums(BilledUse{.has_split = true});
+        bill.refunded_late = 0;
         writer_.key("traded").begin_object();
-        write_split(units.from_plan, units.from_credits, units.overage);
+        write_split(bill);
         writer_.end_object();
     }
 
@@ -451,14 +460,10 @@ private:
             write_text_or_null(writer_.key("environment"), billed->named_environment());
             if (!billed->refunded_to.empty())
                 write_text_or_null(writer_.key("unitsEnvironment"), billed->environment);
-            writer_.field("allowed", billed->checks)
-                .field("units", billed->units)
-                .field("refunded", billed->refunded)
-                .field("refundedLate", billed->refunded_late);
             if (is_trade(*billed))
-                write_trade(traded_units(row));
-            else if (billed->has_split)
-                write_split(*billed);
+                write_trade(*billed);
+            else
+                write_billed_sums(*billed);
             writer_.end_object();
         }
         writer_.end_object();

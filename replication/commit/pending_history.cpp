@@ -109,7 +109,7 @@ bool PendingHistory::bills_earlier_use(const KeyChanged& move) const {
         const auto* used = std::get_if<KeysUsed>(&event.body);
         const UseRow* row = used && used->is_charge() ? &used->rows.front() : nullptr;
         return row != nullptr && row->key == account.id && row->billed &&
-               row->billed->units > row->cost;
+               row->billed->units > row->cost && row->billed->refunded_to.empty();
     };
     if (sealed_ && account.created_seq >= tables_.next_seq())
         return std::ranges::any_of(*sealed_, opens, &SealedEvent::event);

@@ -63,6 +63,7 @@ class OwedCase(StatementCase):
         before = self.settled()
         self.server.stop()
         self.start("--rebuild")
+        self.server.arguments.remove("--rebuild")
         self.wait_for_books()
         self.assertEqual(self.of("ada"), before)
 
@@ -123,6 +124,30 @@ class Credits(OwedCase):
         self.do("ada", "refund", cost=106)
         self.assertEqual(by_environment(self.settled(), "fromPlan"), {"live": 0, "test": 0})
         self.assert_same_after_rebuild()
+
+    def test_a_trade_adds_nothing_to_the_sums_of_usage_or_events(self) -> None:
+        self.put("ada", quota=MONTHLY)
+        key = self.key(self.slug, owner="ada")
+        self.assertEqual(self.code(key.token, cost=10), "valid")
+        self.clock.move_past(self.day(2, 1) + DUE)
+        self.use(5, "test")
+        self.expect(self.root.post(f"/v1/keys/{key.id}:refund", {"cost": 3}))
+        events = self.expect(self.root.get(f"{self.home}/customers/ada/events?uses=true"))["items"]
+        rows = [row for one in events if one["type"] == "KeysUsed" for row in one["data"]["rows"]]
+        bills = [row["billed"] for row in rows]
+        self.assertEqual(
+            pick(bills[-1:], "environment", "unitsEnvironment", "traded"),
+            [("live", "test", {"fromPlan": 3, "fromCredits": 0, "overage": 0})],
+        )
+        path = f"/v1/keys/{rows[-1]['keyId']}/usage?bucket=1d&since={rfc3339(self.day(1, 1))}"
+        days = self.expect(self.root.get(path))["items"]
+        self.assertEqual([day["cost"] for day in days if day["cost"]], [10, 2])
+        self.server.stop()
+        self.addCleanup(self.wait_for_books)
+        self.addCleanup(self.start)
+        aged.verify(self.server.data)
+        sums = {"units": 15, "refunded": 3, "refundedLate": 0, "fromPlan": 12}
+        self.assertEqual({name: sum(bill[name] for bill in bills) for name in sums}, sums)
 
     def test_a_recount_leaves_out_what_credits_paid(self) -> None:
         self.plan("daily", limit=10, window="day")
