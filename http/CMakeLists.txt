@@ -94,6 +94,7 @@ add_library(http_documents STATIC
     requests/common_fields.cpp
     requests/field_reader.cpp
     requests/if_match.cpp
+    requests/meter_fields.cpp
     requests/query.cpp
     requests/read_only.cpp
     responses/api_error_rows.cpp
@@ -120,7 +121,9 @@ add_library(http_documents STATIC
     verify/error_dialect.cpp
     verify/customer_document.cpp
     verify/key_document.cpp
+    verify/check.cpp
     verify/limit_headers.cpp
+    verify/limit_json.cpp
     verify/portal_session.cpp
     verify/check_headers.cpp
     verify/check_receipt.cpp
@@ -260,6 +263,7 @@ add_library(http STATIC
     api/oauth/oauth_answers.cpp
     api/oauth/token_handlers.cpp
     api/plans/plan_handlers.cpp
+    api/portal/portal_billing.cpp
     api/portal/portal_handlers.cpp
     api/portal/portal_meters.cpp
     api/retention/erasure_handlers.cpp

@@ -345,7 +345,8 @@ paths:
       description: |
         Scope `workspaces:write`. The rules of an update apply, but an omitted field gets its default. Unlike a
         merge patch, this can put a `null` into `errors.body`. The workspace must exist, and keeps its `slug`.
-        An environment that omits `free` keeps its value.
+        Three fields keep their values if they are omitted: `meters`, an environment's `free`, and `statements` in a
+        `portal`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2982,6 +2983,8 @@ paths:
         With an `Idempotency-Key`, a repeated request takes nothing and returns the same `remaining`. Workers
         that may repeat each other's charges must use the same credential.
 
+        `meters` count toward the customer's named quotas in their current windows, all or none of them.
+
         A charge to a plain account's own ID shows in its usage, but not in the workspace's. listKeyEvents with
         `uses` lists charges and refunds.
       parameters:
@@ -3043,6 +3046,8 @@ paths:
         lessens a debt, then restores spent credits, then units of the window. Without a quota, the key's recorded
         usage is the bound. An account's own ID gets back only what was charged to that ID.
         Keys of `system` get no refunds (409 `workspace_reserved`).
+
+        For each of `meters`, the customer gets back their newest units, at most those that the key used for them.
 
         With an `Idempotency-Key`, a repeated request gives nothing back and returns the same response.
 
@@ -3117,6 +3122,7 @@ paths:
         Scope `keys:write`. Adds `units` to the remaining quota of a key or account without changing its limit.
         Credits pay off a debt first, are used after the units of the window, and don't expire. 409 with the rule
         `no_quota` if the key has no quota of its own, and `too_many_credits` beyond 10^15 credits in total.
+        A customer who has named quotas only on other meters gets `meter_without_quota`.
         With negative `units`, the rule is `no_credits` if none are left.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
@@ -3928,6 +3934,11 @@ paths:
           schema:
             type: string
           example: https://shop.example.com
+        - name: meters
+          in: query
+          description: Meters of the workspace, separated by commas, as `emails=3`. A name alone counts one unit.
+          schema:
+            type: string
         - name: derived
           in: query
           description: |
@@ -5265,6 +5276,14 @@ paths:
         That has `fromPlan`, `fromCredits` and `overage` of the current statement, and is null if the customer has no
         quota, the node doesn't know them, or the session is limited to an account, to resources or to some of the
         paid environments. `freeEnvironments` lists the session's free environments, if it has any.
+
+        With named limits, `customer` also has `namedLimits` and `meterCredits`, and `withheldScopes` names those of
+        the session's that their plan lacks. The rest is only for sessions that aren't limited as above. `customer.meters` has
+        the meters of the current statement. If `customer.statements` is true, `GET /portal/acme/v1/statements` lists the
+        newest 256. With the right `caps`, `customer.caps` has for each meter with overage its name (`meter`), the seller's
+        amount (`most`) and any `cap`.
+        `PATCH /portal/acme/v1/customer` with `{"overageCaps": {"emails": 100}}` sets one, and `null` removes
+        it. The response is 204.
 
         A customer can set only `name`, `environment`, `scopes`, `resource`, `expiresAt` and `notBefore` of a key,
         and a `grace` of up to the workspace's `portal.maxGrace`. With the right `origins`, they also choose the
@@ -7057,11 +7076,12 @@ paths:
           description: |
             For a further check of a request that has passed one: the `keyId` of that check, a space, and the units
             that the request has paid. If the token belongs to that key, everything is tested as usual, but the
-            check takes no rate limit, and spends only what its `cost` exceeds those units. Older servers ignore
-            this header.
+            check takes no rate limit, and spends only what its `cost` exceeds those units. If the earlier verdict
+            has `meters`, append a space and `NAME=UNITS` once for each: the check then counts only the rest on those
+            meters, toward named rate limits too. Older servers ignore this header.
           schema:
             type: string
-            pattern: '^key_[0-7][0-9A-HJKMNP-TV-Z]{25} ([0-9]{1,9}|1000000000)$'
+            pattern: '^key_[0-7][0-9A-HJKMNP-TV-Z]{25} ([0-9]{1,9}|1000000000)( [A-Za-z][A-Za-z0-9_.-]{0,39}=([0-9]{1,9}|1000000000)){0,32}$'
           example: key_01ARZ3NDEKTSV4RRFFQ69G5FAV 1
         - name: X-Keyledger-Receipt
           in: header
@@ -9763,6 +9783,226 @@ components:
         lease:
           type: boolean
           description: Omitted if not set.
+    MeterName:
+      type: string
+      pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
+      examples: [emails]
+    Meter:
+      type: object
+      additionalProperties: false
+      properties:
+        scopes:
+          description: |
+            A check that asks for one of these counts its `cost` on the meter, unless its `meters` name the meter.
+          oneOf:
+            - $ref: '#/components/schemas/Scopes'
+            - type: 'null'
+          x-omitempty: true
+    MeterUnits:
+      type: [object, 'null']
+      description: Units by meter. The built-in meters `checks` and `cost` can't be named.
+      maxProperties: 8
+      propertyNames:
+        pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
+      additionalProperties:
+        type: integer
+        format: int64
+        minimum: 0
+        maximum: 1000000000
+    Overage:
+      type: [integer, string, 'null']
+      description: |
+        The units that checks may use in each window beyond the limit and the credits, or `unlimited`. Only for the
+        meter's quota with the longest window. Default: 0.
+      minimum: 0
+      maximum: 1000000000000000
+      pattern: ^unlimited$
+      examples: [200000, unlimited]
+    OverageCaps:
+      type: [object, 'null']
+      description: By meter, the customer's own cap. The overage in force is the lower of this and the quota's `overage`.
+      maxProperties: 128
+      propertyNames:
+        pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
+      additionalProperties:
+        type: [integer, 'null']
+        format: int64
+        minimum: 0
+        maximum: 1000000000000000
+    NamedLimit:
+      type: object
+      description: |
+        A rate limit or quota on one meter. `per` and `except` are only for rates; `timeZone`, `anchor`, `overdraft`
+        and `overage` only for quotas.
+      required: [kind, meter, limit, window]
+      properties:
+        kind:
+          type: string
+          enum: [rate, quota]
+        meter:
+          description: A meter of the workspace, `checks` or `cost`.
+          $ref: '#/components/schemas/MeterName'
+        limit:
+          description: For a rate, from 1 to 1,000,000,000.
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 1000000000000000
+        window:
+          description: A duration such as `1m`. A quota can also have `day`, `week`, `month`, `year` or `never`.
+          type: string
+          pattern: ^(day|week|month|year|never|[1-9][0-9]{0,7}[smhd])$
+        per:
+          description: '`customer` (the default) counts all keys together, and `key` each one separately.'
+          type: [string, 'null']
+          pattern: ^(customer|key)$
+          x-omitempty: true
+        except:
+          description: Checks that count on one of these meters are exempt.
+          type: [array, 'null']
+          maxItems: 8
+          items:
+            $ref: '#/components/schemas/MeterName'
+          x-omitempty: true
+        timeZone:
+          $ref: '#/components/schemas/TimeZone'
+          x-omitempty: true
+        anchor:
+          $ref: '#/components/schemas/Anchor'
+          x-omitempty: true
+        overdraft:
+          $ref: '#/components/schemas/Overdraft'
+          x-omitempty: true
+        overage:
+          $ref: '#/components/schemas/Overage'
+          x-omitempty: true
+    NamedLimitPatch:
+      type: object
+      description: Fields of a `NamedLimit`. Null restores the default, or for a customer the plan's value.
+      properties:
+        kind:
+          type: [string, 'null']
+          pattern: ^(rate|quota)$
+          x-omitempty: true
+        meter:
+          oneOf:
+            - $ref: '#/components/schemas/MeterName'
+            - type: 'null'
+          x-omitempty: true
+        limit:
+          type: [integer, 'null']
+          format: int64
+          minimum: 0
+          maximum: 1000000000000000
+          x-omitempty: true
+        window:
+          type: [string, 'null']
+          pattern: ^(day|week|month|year|never|[1-9][0-9]{0,7}[smhd])$
+          x-omitempty: true
+        per:
+          description: '`customer` (the default) counts all keys together, and `key` each one separately.'
+          type: [string, 'null']
+          pattern: ^(customer|key)$
+          x-omitempty: true
+        except:
+          description: Checks that count on one of these meters are exempt.
+          type: [array, 'null']
+          maxItems: 8
+          items:
+            $ref: '#/components/schemas/MeterName'
+          x-omitempty: true
+        timeZone:
+          $ref: '#/components/schemas/TimeZone'
+          x-omitempty: true
+        anchor:
+          $ref: '#/components/schemas/Anchor'
+          x-omitempty: true
+        overdraft:
+          $ref: '#/components/schemas/Overdraft'
+          x-omitempty: true
+        overage:
+          $ref: '#/components/schemas/Overage'
+          x-omitempty: true
+    NamedLimits:
+      type: [object, 'null']
+      description: |
+        Limits by name, at most 4 for each meter. Only customers can have such a plan. Omitted if empty. Needs ledger
+        format 6.
+      maxProperties: 128
+      propertyNames:
+        pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
+      additionalProperties:
+        $ref: '#/components/schemas/NamedLimit'
+    NamedLimitPatches:
+      type: [object, 'null']
+      description: Merged by name, and then field by field. Null removes an entry. Needs ledger format 6.
+      propertyNames:
+        pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
+      additionalProperties:
+        oneOf:
+          - $ref: '#/components/schemas/NamedLimitPatch'
+          - type: 'null'
+    NamedLimitUse:
+      type: object
+      properties:
+        used:
+          description: The meter's usage in the current window.
+          type: integer
+          format: int64
+        remaining:
+          description: What is left of the limit, plus credits. Negative in a debt.
+          type: integer
+          format: int64
+        credits:
+          type: integer
+          format: int64
+        overageUsed:
+          type: integer
+          format: int64
+        resetsAt:
+          $ref: '#/components/schemas/TimeOrNull'
+    NamedLimitInForce:
+      description: Its `overage` is within the customer's cap. Only a quota shows its use.
+      allOf:
+        - $ref: '#/components/schemas/NamedLimit'
+        - $ref: '#/components/schemas/NamedLimitUse'
+    NamedLimitState:
+      type: object
+      required: [limit, remaining, resetsAt]
+      properties:
+        limit:
+          type: integer
+          format: int64
+        remaining:
+          description: What is left of the limit, plus credits, without overage. Negative in a debt.
+          type: integer
+          format: int64
+        resetsAt:
+          $ref: '#/components/schemas/TimeOrNull'
+        credits:
+          description: Omitted if 0.
+          type: integer
+          format: int64
+        overage:
+          description: The overage in force. Omitted, like `overageUsed`, unless the quota allows any or some is used.
+          $ref: '#/components/schemas/Overage'
+          x-omitempty: true
+        overageUsed:
+          type: integer
+          format: int64
+    NamedLimitStates:
+      type: object
+      description: What remains of the customer's named limits that applied. Omitted if none did.
+      additionalProperties:
+        $ref: '#/components/schemas/NamedLimitState'
+    PlanScopes:
+      type: [array, 'null']
+      description: |
+        The most that keys under the plan can do, at each check. An empty list allows no scope, and null all. Omitted
+        if not set. Needs ledger format 6.
+      maxItems: 100
+      items:
+        $ref: '#/components/schemas/Scope'
     Resource:
       type: object
       required: [kind, id]
@@ -9985,6 +10225,17 @@ components:
           items:
             $ref: '#/components/schemas/TokenLocation'
           x-omitempty: true
+        meters:
+          description: |
+            What checks and charges count apart, by name. `checks` and `cost` are built in. A meter that a plan or
+            customer uses can't be removed. Not for `system`. Omitted if empty. Needs ledger format 6.
+          type: [object, 'null']
+          maxProperties: 128
+          propertyNames:
+            pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
+          additionalProperties:
+            $ref: '#/components/schemas/Meter'
+          x-omitempty: true
     TokenLocation:
       type: object
       description: Has either `header` or `query`.
@@ -10038,6 +10289,11 @@ components:
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
+        statements:
+          type: [boolean, 'null']
+          description: |
+            Whether customers see their statements. By default they do if the workspace has `meters`, or they have
+            named limits. Needs ledger format 6.
         brand:
           description: The look of the page. Needs ledger format 4.
           oneOf:
@@ -10177,10 +10433,10 @@ components:
         rights:
           type: [array, 'null']
           description: 'Default: all but `origins`. With none, the customer can only look.'
-          maxItems: 4
+          maxItems: 5
           items:
             type: string
-            enum: [create, rotate, revoke, origins]
+            enum: [create, rotate, revoke, origins, caps]
         scopes:
           type: [array, 'null']
           description: Scopes that keys can have.
@@ -10615,6 +10871,17 @@ components:
           $ref: '#/components/schemas/Slug'
         nextPlanAt:
           $ref: '#/components/schemas/Time'
+        namedLimits:
+          description: |
+            In a customer's account, their own fields. From `/v1/me`, a `NamedLimitState` for each limit in force.
+          type: object
+          additionalProperties:
+            allOf:
+              - $ref: '#/components/schemas/NamedLimitPatch'
+              - $ref: '#/components/schemas/NamedLimitUse'
+        overageCaps:
+          $ref: '#/components/schemas/OverageCaps'
+          x-omitempty: true
         limits:
           $ref: '#/components/schemas/LimitsInForce'
         allowedIps:
@@ -10635,7 +10902,7 @@ components:
           description: Only once the key's customer has expired. The key is then denied as `expired`.
           $ref: '#/components/schemas/Time'
         limitedTo:
-          description: Only in a workspace's list, if its `resourceScopes` leave the key just these scopes.
+          description: Only in a workspace's list, if its `resourceScopes` or a plan's `scopes` leave the key just these scopes.
           type: array
           items:
             $ref: '#/components/schemas/Scope'
@@ -10712,6 +10979,13 @@ components:
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
+        namedLimits:
+          description: Only the customer's own fields. Omitted if there are none.
+          $ref: '#/components/schemas/NamedLimitPatches'
+          x-omitempty: true
+        overageCaps:
+          $ref: '#/components/schemas/OverageCaps'
+          x-omitempty: true
         metadata:
           $ref: '#/components/schemas/Metadata'
         expiresAt:
@@ -10750,6 +11024,20 @@ components:
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
+        namedLimits:
+          description: Omitted if there are none.
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/NamedLimitInForce'
+        meterCredits:
+          description: Unspent credits by meter, also where it has no quota now. Omitted if there are none.
+          type: object
+          additionalProperties:
+            type: integer
+            format: int64
+        scopes:
+          $ref: '#/components/schemas/PlanScopes'
+          x-omitempty: true
     BillingPeriod:
       type: object
       description: |
@@ -10842,6 +11130,13 @@ components:
             - $ref: '#/components/schemas/RateLimitPatch'
             - type: 'null'
           x-omitempty: true
+        namedLimits:
+          description: Override the plan's, field by field. A limit that the plan lacks must be complete.
+          $ref: '#/components/schemas/NamedLimitPatches'
+          x-omitempty: true
+        overageCaps:
+          $ref: '#/components/schemas/OverageCaps'
+          x-omitempty: true
         metadata:
           $ref: '#/components/schemas/Metadata'
           x-omitempty: true
@@ -10896,6 +11191,12 @@ components:
           oneOf:
             - $ref: '#/components/schemas/Quota'
             - type: 'null'
+        namedLimits:
+          $ref: '#/components/schemas/NamedLimits'
+          x-omitempty: true
+        scopes:
+          $ref: '#/components/schemas/PlanScopes'
+          x-omitempty: true
         usedBy:
           $ref: '#/components/schemas/PlanUsers'
         revision:
@@ -10959,6 +11260,12 @@ components:
             - $ref: '#/components/schemas/Quota'
             - type: 'null'
           x-omitempty: true
+        namedLimits:
+          $ref: '#/components/schemas/NamedLimits'
+          x-omitempty: true
+        scopes:
+          $ref: '#/components/schemas/PlanScopes'
+          x-omitempty: true
         reason:
           $ref: '#/components/schemas/Reason'
           x-omitempty: true
@@ -10993,6 +11300,12 @@ components:
             - $ref: '#/components/schemas/QuotaPatch'
             - type: 'null'
           x-omitempty: true
+        namedLimits:
+          $ref: '#/components/schemas/NamedLimitPatches'
+          x-omitempty: true
+        scopes:
+          $ref: '#/components/schemas/PlanScopes'
+          x-omitempty: true
         reason:
           $ref: '#/components/schemas/Reason'
           x-omitempty: true
@@ -11005,7 +11318,7 @@ components:
           x-omitempty: true
     LimitsInForce:
       type: object
-      description: Only with a plan. Each limit is the record's own, or else its plan's.
+      description: Only with a plan, or a customer's own quota or named limits. Each limit is the record's own, or else its plan's.
       required: [rateLimit, rateLimitFrom, quota, quotaFrom, planRevision]
       properties:
         rateLimit:
@@ -11025,6 +11338,20 @@ components:
         quotaFrom:
           description: Either `key` or `plan`; null without such a limit.
           type: [string, 'null']
+        namedLimits:
+          description: Omitted if there are none.
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/NamedLimitInForce'
+        meterCredits:
+          description: Unspent credits by meter, also where it has no quota now. Omitted if there are none.
+          type: object
+          additionalProperties:
+            type: integer
+            format: int64
+        scopes:
+          $ref: '#/components/schemas/PlanScopes'
+          x-omitempty: true
         planRevision:
           type: integer
           format: int64
@@ -11089,14 +11416,25 @@ components:
           x-omitempty: true
     ChargeKey:
       type: object
-      required: [cost]
+      description: Needs `cost`, `meters` or both.
+      not:
+        properties:
+          cost:
+            type: 'null'
+          meters:
+            type: 'null'
       additionalProperties: false
       properties:
         cost:
           type: integer
-          description: Quota units to take, or to give back in a refund.
+          description: Quota units to take, or to give back in a refund. With `meters`, it is 0 by default.
+          x-go-type-skip-optional-pointer: true
+          x-omitempty: false
           minimum: 0
           maximum: 1000000000
+        meters:
+          $ref: '#/components/schemas/MeterUnits'
+          x-omitempty: true
         reason:
           $ref: '#/components/schemas/Reason'
           x-omitempty: true
@@ -11118,6 +11456,12 @@ components:
             - type: 'null'
         account:
           $ref: '#/components/schemas/ChargedAccount'
+        meters:
+          description: The units that were taken. Only if the request names meters.
+          $ref: '#/components/schemas/MeterUnits'
+          x-omitempty: true
+        namedLimits:
+          $ref: '#/components/schemas/NamedLimitStates'
     ChargedAccount:
       type: object
       description: The account of the key. Omitted if it has none.
@@ -11147,6 +11491,12 @@ components:
             - type: 'null'
         account:
           $ref: '#/components/schemas/RefundedAccount'
+        meters:
+          description: The units that were given back. Only if the request names meters.
+          $ref: '#/components/schemas/MeterUnits'
+          x-omitempty: true
+        namedLimits:
+          $ref: '#/components/schemas/NamedLimitStates'
     RefundedAccount:
       type: object
       description: The account of the key. Omitted if it has none.
@@ -11215,6 +11565,12 @@ components:
             const: 0
           minimum: -1000000000000000
           maximum: 1000000000000000
+        meter:
+          description: 'Only for a customer: the meter whose quota gets the credits. Default: `cost`.'
+          oneOf:
+            - $ref: '#/components/schemas/MeterName'
+            - type: 'null'
+          x-omitempty: true
         reason:
           $ref: '#/components/schemas/Reason'
           x-omitempty: true
@@ -11254,6 +11610,14 @@ components:
           type: integer
           format: int64
           description: Units that overdrafts allowed beyond a quota's limit and credits. They are part of `cost`. Left out if there are none.
+        meters:
+          type: object
+          description: |
+            Units by meter, less refunds. Only in the buckets and the sum of a key's or customer's usage, and left
+            out if there are none.
+          additionalProperties:
+            type: integer
+            format: int64
         outcomes:
           type: object
           description: Number of checks by result, without zeros.
@@ -11273,7 +11637,7 @@ components:
           ended, the current one gets a new version, and keeps its hint
         - `KeySuspended` of an account, and `KeyChanged` of its owner: also `ofAccount`
         - `KeyRehashed`: the token's SHA-256 has replaced the `oldHash` of `KeyCreated`
-        - `KeyCredited`: the `units` that were added to the quota; negative if they were taken back
+        - `KeyCredited`: the `units` that were added to the quota or to a `meter`; negative if they were taken back
         - `KeyChanged` that starts a customer's next plan: also `effectiveAt`, the end of the period
         - `KeyChanged` that replaces a `never` quota in debt: also `restingDebt`, which returns with that quota
         - `KeysUsed`: `rows` of checks. A row with `count` 0 is a charge, with what was `remaining` after it, or
@@ -11283,7 +11647,11 @@ components:
           with the time of the units that it concerns (`usedAt`). Checks of a day that retention had already removed
           may have `reportedAt`. A row without `billed` may have `creditsSpent`, and `debtRefunded` of a resting debt.
           In a refund, `billed` has `unitsEnvironment` if its units are of another `environment` than the request's key.
-          With `traded`, which is their split, older units pass from `environment` to `unitsEnvironment`
+          With `traded`, which is their split, older units pass from `environment` to `unitsEnvironment`.
+          A row's `meters` is a list of `meter` and `units`, which are negative in a refund. An item may have what rate
+          limits counted (`spent`), `fromCredits`, `overage` and `usedAt`. A customer's row may state `balances`: a
+          `meter`, its `credits`, and what is `used` in its `windows`. `exceeded` is the named limit that denied the checks.
+          An event with `continues` has the customer's further rows of a refund or change that an earlier event began
         - `RequestAnswered`: `count` alike admin requests between `first` and `last`: the `method` and `route`, the
           `workspace`, `keyId` or other `target`, the `status`, the `cause` of a refusal, the kind of `credential`, and
           its `secretVersion` or 0. Callers that are bound to a workspace don't see this event
@@ -11950,7 +12318,7 @@ components:
           type: boolean
           description: Present if a customer acted in the portal. Then `reason` begins with their name.
         limitedTo:
-          description: Present if the workspace's `resourceScopes` left only these parts of a wildcard or empty list.
+          description: Present if `resourceScopes` or a plan's `scopes` left only these parts of a wildcard or empty list.
           type: array
           items:
             $ref: '#/components/schemas/Scope'
@@ -12051,6 +12419,11 @@ components:
         code:
           type: string
           description: The expected result of a check, as far as the ledger shows.
+        spentMeters:
+          type: array
+          description: Meters that this check doesn't count on, and whose quota is used up. Absent if there are none.
+          items:
+            type: string
         rules:
           type: array
           items:
@@ -12078,6 +12451,12 @@ components:
                 type: string
                 enum: [quota, account-quota]
                 description: Whose quota the rule `quota_exceeded` shows. Only if the key's account has a quota.
+              limitName:
+                type: string
+                description: The named limit that the rule shows, because it denies the check or no other limit applies.
+              meter:
+                type: string
+                description: The meter of `limitName`.
               account:
                 description: The key's account, if `event` or `rateLimit` is the account's.
                 $ref: '#/components/schemas/KeyId'
@@ -12088,7 +12467,7 @@ components:
                 description: The quota at that time, in the rule `quota_exceeded`.
                 $ref: '#/components/schemas/Quota'
               plan:
-                description: The plan that this limit came from.
+                description: The plan that this limit came from, or whose `scopes` deny the check.
                 $ref: '#/components/schemas/Slug'
               event:
                 description: The event behind this result.
@@ -12231,6 +12610,12 @@ components:
         durable:
           type: [boolean, 'null']
           description: 'Record the check in the ledger before the response. A denial waits at most 1.5 s for that. Default: false.'
+        meters:
+          description: |
+            Units to count on meters of the workspace. An unknown meter gets 400, and so do more than 8, including
+            those of `scopes`. With 0 units, the check is denied only while the meter is in debt.
+          $ref: '#/components/schemas/MeterUnits'
+          x-omitempty: true
     VerifyBatch:
       type: object
       required: [checks]
@@ -12316,6 +12701,14 @@ components:
           description: |
             Only with `X-Keyledger-Receipt`, if the check spent units and its caller sent a key. An edge gives none
             until it has reached a leader of this version.
+        namedLimits:
+          $ref: '#/components/schemas/NamedLimitStates'
+        meters:
+          type: object
+          description: What the request has counted on meters so far, for `X-Keyledger-Paid`. Omitted if on none.
+          additionalProperties:
+            type: integer
+            format: int64
     RefundCheck:
       type: object
       required: [receipt]
@@ -12334,6 +12727,10 @@ components:
           type: integer
           format: int64
           description: The units that the check had spent.
+        meters:
+          description: The units that were given back. Only if the check counted on meters.
+          $ref: '#/components/schemas/MeterUnits'
+          x-omitempty: true
     CheckedCustomer:
       type: object
       description: |
@@ -12398,12 +12795,14 @@ components:
           $ref: '#/components/schemas/CheckedCustomer'
         derived:
           $ref: '#/components/schemas/DerivedToken'
+        namedLimits:
+          $ref: '#/components/schemas/NamedLimitStates'
     LimitName:
       type: string
       description: |
         The limit that denied a check, named as in the `RateLimit` header: the rate limit (`default`) or `quota`
-        of the key, or the rate limit (`account`) or quota (`account-quota`) of its account.
-      enum: [default, quota, account, account-quota]
+        of the key, or the rate limit (`account`) or quota (`account-quota`) of its account; or a named limit.
+      examples: [quota, daily]
     AccountLimits:
       type: object
       description: The account of the key, and what remains of its limits. Omitted if the key has no account.
@@ -12672,6 +13071,9 @@ components:
         percent:
           type: integer
           description: Rounded down, and 100 if nothing is left.
+        limitName:
+          type: string
+          description: Only if the customer's fullest quota is a named one. `total` then includes its overage.
     KeyHealth:
       type: object
       description: Only with `health=true`, and from findKeys.
@@ -12679,7 +13081,9 @@ components:
       properties:
         state:
           type: string
-          description: The first of these that applies. A quota is near from 80 %, and an expiry from 7 days.
+          description: |
+            The first of these that applies. A quota is near from 80 %, and an expiry from 7 days. A customer's
+            fullest quota decides, so checks on their other meters may still pass.
           enum: [revoked_tried, revoked, suspended, pending, expired, account_closed, account_suspended,
             account_expired, quota_used_up, account_quota_used_up, refused, quota_near, account_quota_near,
             old_secret_in_use, expiring, ok]
@@ -13019,6 +13423,12 @@ components:
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
+          x-omitempty: true
+        namedLimits:
+          $ref: '#/components/schemas/NamedLimitPatches'
+          x-omitempty: true
+        overageCaps:
+          $ref: '#/components/schemas/OverageCaps'
           x-omitempty: true
         metadata:
           $ref: '#/components/schemas/Metadata'
@@ -13789,7 +14199,7 @@ components:
           format: int64
           minimum: 1
         limitedTo:
-          description: Present if the workspace's `resourceScopes` leave the key just these scopes.
+          description: Present if `resourceScopes` or a plan's `scopes` leave the key just these scopes.
           type: array
           items:
             $ref: '#/components/schemas/Scope'
@@ -14732,6 +15142,16 @@ components:
             percent:
               type: integer
               description: 80, or 100 when nothing remains of the limit and the credits.
+            limitName:
+              type: string
+              description: Only for a named quota.
+            meter:
+              type: string
+              description: The meter of `limitName`.
+            overage:
+              type: integer
+              format: int64
+              description: Only in a third notice, which says that this overage is used up too.
             limit:
               type: integer
               format: int64
@@ -15074,6 +15494,65 @@ components:
           description: Those with `adjustment` add up to `adjustments`, and the others to `cost`.
           items:
             $ref: '#/components/schemas/StatementLine'
+        meters:
+          type: object
+          description: |
+            The meters that were used or adjusted, by name. Left out if there are none. It never has `cost`, and has
+            `checks` only for the time in which that meter had a named quota.
+          additionalProperties:
+            $ref: '#/components/schemas/StatementMeter'
+        meterLines:
+          type: array
+          description: The units of `meters` by plan, with their adjustments. Left out if there are none.
+          items:
+            $ref: '#/components/schemas/StatementMeterLine'
+    StatementMeter:
+      type: object
+      description: A meter's units of the period, less refunds; `cost` is `fromPlan + fromCredits + overage`.
+      required: [cost, fromPlan, fromCredits, overage]
+      properties:
+        cost:
+          type: integer
+          format: int64
+        fromPlan:
+          type: integer
+          format: int64
+        fromCredits:
+          type: integer
+          format: int64
+        overage:
+          type: integer
+          format: int64
+        adjustments:
+          type: integer
+          format: int64
+          description: Units of earlier periods that were reported late, less those refunded late. Left out if 0.
+    StatementMeterLine:
+      type: object
+      description: The units of one meter and plan, as in `lines`.
+      required: [meter, plan, adjustment, cost, fromPlan, fromCredits, overage]
+      properties:
+        meter:
+          type: string
+          description: If a full statement has more meters than a workspace can, `*` stands for all further ones.
+        plan:
+          type: [string, 'null']
+          description: Null without a plan. In a statement with hundreds of lines, `*` stands for all further plans.
+        adjustment:
+          type: boolean
+          description: Whether it corrects earlier periods. Its numbers can then be negative.
+        cost:
+          type: integer
+          format: int64
+        fromPlan:
+          type: integer
+          format: int64
+        fromCredits:
+          type: integer
+          format: int64
+        overage:
+          type: integer
+          format: int64
     StatementPlan:
       type: object
       description: A part of a period with one plan and one limit, and its share of the statement's numbers.
@@ -15145,6 +15624,11 @@ components:
         environments:
           type: array
           description: The names of the workspace's environments.
+          items:
+            type: string
+        meters:
+          type: array
+          description: The names of the workspace's meters. Left out if it has none.
           items:
             type: string
         endedUntil:
@@ -15252,7 +15736,9 @@ components:
           description: The code that the checks got.
         by:
           type: string
-          description: One of `key`, `account`, `secret` (a replaced token), `derived_token` and `unknown`.
+          description: |
+            One of `key`, `account`, `secret` (a replaced token), `derived_token`, `plan` (it withholds a scope) and
+            `unknown`.
         resolved:
           type: boolean
           description: Whether the cause is known to have ended, for example by a resumption or a higher limit.
@@ -15297,6 +15783,11 @@ components:
         accountRateLimit:
           $ref: '#/components/schemas/RateLimit'
           description: The account's rate limit at the newest refusal.
+        exceeded:
+          type: string
+          description: |
+            The named limit that denied the newest check, if one did. The rate limit or `quota` then describes
+            that limit, and includes its overage.
         quota:
           $ref: '#/components/schemas/RefusingQuota'
           description: The present state of the quota that `by` names.
@@ -15969,10 +16460,13 @@ components:
                  no_role, groups_overage, person_blocked, workload_blocked, claim_mismatch, too_many_exchanges,
                  blocked_by_stronger, caller_descends, ends_caller, not_an_administrator,
                  webhook_name_taken, plan_not_found, plan_exists, plan_in_use, too_many_plans, unknown_plan,
+                 unknown_meter, meter_in_use, name_reserved, too_many_limits, wrong_limit_kind, limit_incomplete,
+                 limit_never_applies, overage_misplaced, cap_too_high, plan_for_customers, plan_has_keys, plan_escaped,
                  plan_is_default, customer_not_found, customer_required, customer_exists, customer_mismatch,
                  customer_differs, owner_fixed, account_closed, not_an_account, several_accounts, account_shared,
                  limits_differ, limits_separate, keys_expire,
-                 too_many_webhooks, unknown_account, is_account, no_quota, too_many_credits, no_credits, expiry_too_late,
+                 too_many_webhooks, unknown_account, is_account, no_quota, meter_without_quota,
+                 too_many_credits, no_credits, expiry_too_late,
                  exceeds_caller, credential_ended, resource_reserved, is_session, owner_suspended,
                  owner_expired, too_many_new_keys,
                  quota_not_shared, receipt_expired, check_not_recorded]

@@ -24,6 +24,7 @@
 #include "http/api/keys/selection_handlers.hpp"
 #include "http/api/oauth/oauth_answers.hpp"
 #include "http/api/plans/plan_handlers.hpp"
+#include "http/api/portal/portal_billing.hpp"
 #include "http/api/retention/erasure_handlers.hpp"
 #include "http/api/retention/retention_handlers.hpp"
 #include "http/api/retention/retention_preview.hpp"
@@ -250,6 +251,8 @@ constexpr Route rows[] = {
     {Method::post, "/v1/workspaces/{workspace}/portal-sessions", admin_with(portal_scope),
      run<&PortalHandlers::open>, json},
     {Method::get, "/v1/session", AccessRule(Who::customer), run<&PortalHandlers::show>},
+    {Method::get, "/v1/statements", AccessRule(Who::customer), run<list_portal_statements>},
+    {Method::patch, "/v1/customer", AccessRule(Who::customer), run<set_portal_caps>, merge_patch},
 
     {Method::get, "/v1/sso", anyone, run<&SsoHandlers::show>, no_query},
     {Method::post, "/v1/sso:start", anyone, run<&SsoHandlers::start>, token_form},

@@ -94,6 +94,7 @@ add_library(ledger STATIC
     rules/restrictions.cpp
     rules/sign_in.cpp
     decide/authorize.cpp
+    policy/named_terms.cpp
     policy/narrower_state.cpp
     policy/reviewed_access.cpp
     policy/reviewed_rules.cpp
@@ -148,6 +149,7 @@ add_library(ledger STATIC
     policy/terms.cpp
     policy/recount.cpp
     policy/settlement.cpp
+    policy/customer_meters.cpp
     values/quota_override.cpp
     decide/decide_revocations.cpp
     decide/decide_uses.cpp
@@ -173,10 +175,14 @@ add_library(ledger STATIC
     rules/key_terms.cpp
     values/ledger_format.cpp
     values/limits.cpp
+    values/meter_balance.cpp
+    values/meters.cpp
+    values/named_limit.cpp
     rules/node_formats.cpp
     values/outcome.cpp
     values/calendar.cpp
     rules/quota.cpp
+    rules/meter_quota.cpp
     rules/quota_lease.cpp
     rules/units.cpp
     values/web_origin.cpp

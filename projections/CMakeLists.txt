@@ -39,6 +39,7 @@ add_library(projections STATIC
     indexes/index_segment.cpp
     tables/former_values.cpp
     tables/index_feed.cpp
+    indexes/meter_notes.cpp
     indexes/notice_rows.cpp
     notices/notice.cpp
     notices/notice_feed.cpp
@@ -51,6 +52,7 @@ add_library(projections STATIC
     tables/identity_index.cpp
     replay/plausible.cpp
     tables/rate_cell.cpp
+    tables/rate_cells.cpp
     tables/reclaimer.cpp
     replay/read_ahead.cpp
     tables/record_codec.cpp

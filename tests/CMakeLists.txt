@@ -128,7 +128,9 @@ if(KEYLEDGER_TESTS)
 
     add_executable(metering_tests
         metering/books_test.cpp
+        metering/customer_meters_test.cpp
         metering/key_terms_test.cpp
+        metering/meter_model.cpp
         metering/metered_ledger.cpp
         metering/metering_model_test.cpp
         metering/model_calendar.cpp

@@ -26,15 +26,17 @@ else()
         --tsconfig=${web}/tsconfig.build.json --inject:${web}/jsx.ts
         --outdir=${bundle} --alias:recipes=${recipes_folder} ${text_loaders})
 
-    set(portal_commands COMMAND ${make_bundle} ${web}/portal.tsx)
+    set(shortened -DNODE_PATH=${KEYLEDGER_NODE_PATH} -DWEB=${web}
+        -P ${CMAKE_CURRENT_SOURCE_DIR}/bundle_console.cmake)
+    string(JOIN "$<SEMICOLON>" portal_bundle ${make_bundle} ${web}/portal.tsx)
+    set(portal_commands COMMAND ${CMAKE_COMMAND} -DBUNDLE=${portal_bundle} ${shortened})
     set(portal_scripts ${bundle}/portal.js)
     # console.tsx imports start.tsx, so their shared chunk is everything that start.tsx needs. Inline
     # scripts can't import each other: the first sets a global, which the second gets from `require`.
     string(JOIN "$<SEMICOLON>" split_bundle ${make_bundle} ${web}/console.tsx ${web}/start.tsx
         --splitting --format=esm --chunk-names=shared)
     set(console_commands
-        COMMAND ${CMAKE_COMMAND} -DBUNDLE=${split_bundle} -DNODE_PATH=${KEYLEDGER_NODE_PATH}
-                -DWEB=${web} -P ${CMAKE_CURRENT_SOURCE_DIR}/bundle_console.cmake
+        COMMAND ${CMAKE_COMMAND} -DBUNDLE=${split_bundle} ${shortened}
         COMMAND ${esbuild} ${bundle}/shared.js --format=iife --outfile=${bundle}/first.js
                 --global-name=firstScript "--banner:js='use strict'"
         COMMAND ${esbuild} ${bundle}/console.js --format=iife --outfile=${bundle}/second.js

@@ -30,6 +30,18 @@ list(REMOVE_ITEM names ${used})
 # Private fields of react-dom, which no API or browser has.
 list(APPEND names "memoized(State|Props)" stateNode updateQueue "pending(Props|Context)"
     "[a-z]+Lanes?" containerInfo subtreeFlags cachePool pooledCache "base(State|Queue)"
-    "(first|last)BaseUpdate" blockedOn lastEffect "callback(Node|Priority)" finishedWork)
+    "(first|last)BaseUpdate" blockedOn lastEffect "callback(Node|Priority)" finishedWork
+    "lanes?" elementType deletions "(d|isD)ehydrated" interleaved "unstable_[A-Za-z]+"
+    "_(wrapperState|status|currentValue2?|context|payload|init|result|owner|internalRoot)"
+    "_(valueTracker|reactInternals|reactRootContainer|reactName)" "__reactInternal[A-Za-z]+"
+    "React(Debug)?Current[A-Za-z]+" "__SECRET_INTERNALS[A-Z_]+" "(UNSAFE_)?componentWill[A-Za-z]+"
+    getSnapshotBeforeUpdate identifierPrefix onRecoverableError sortIndex firstContext timeoutHandle
+    entanglements "(event|expiration)Times" mutableSourceEagerHydrationData "(e|hasE)agerState"
+    pingCache "lastRendered(Reducer|State)" renderingStartTime tailMode eventSystemFlags
+    acceptsBooleans attributeNamespace mustUseProperty removeEmptyString sanitizeURL domEventName
+    enqueueReplaceState focusedElem selectionRange initialChecked isBackwards targetContainers
+    "pending(Children|SuspenseBoundaries)" treeContext wasMultiple "(mutableRead|pooledCache)Lanes"
+    "_(defaultValue|globalName|getVersion|reactRetry|stringRef|targetInst)" hydratedSources
+    _workInProgressVersionPrimary "getCache(ForType|Signal)" useCacheRefresh transitionCallbacks)
 list(JOIN names "|" pattern)
 execute_process(COMMAND ${BUNDLE} "--mangle-props=^(${pattern})$" COMMAND_ERROR_IS_FATAL ANY)

@@ -18,7 +18,7 @@ constexpr Duration balances_retry_after{200};
 // It starts again whenever bytes arrive, so that a large page gets through a narrow link.
 constexpr Duration balances_deadline = std::chrono::seconds(3);
 constexpr Duration balances_awaited_max = std::chrono::seconds(10);
-constexpr std::size_t balance_page_bytes_max = std::size_t{1024} * 1024;
+constexpr std::size_t balance_page_bytes_max = std::size_t{32} * 1024 * 1024;
 
 }  // namespace
 

@@ -23,6 +23,7 @@ struct ReservedPlace {
     std::size_t use = 0;  // its position in the batch
     RateCell* cell = nullptr;
     RateLimit limit{};
+    std::uint32_t weight = 0;
 };
 
 // The edge never sees the event of a committed check, so it counts the check when it sends it.
@@ -31,18 +32,17 @@ std::vector<ReservedPlace> reserve_places(const Tables& tables, const CheckBatch
     std::vector<ReservedPlace> places;
     for (std::size_t i = 0; i < batch.uses.size(); ++i) {
         const auto& use = batch.uses[i];
-        if (!use || use->is_further) continue;
+        if (!use) continue;
         const KeyEntry* entry = tables.find_digest(use->digest);
         if (!entry) continue;
-        const auto reserve = [&](RateCell& cell, const RateLimit& rate) {
-            if (cell.take(rate, now)) places.push_back({i, &cell, rate});
-        };
         const KeyState key = entry->state();
         const KeyTerms terms = terms_in(tables, *entry, key);
-        if (terms.rate) reserve(entry->rate, *terms.rate);
-        if (terms.burst) reserve(entry->burst(), *terms.burst);
-        if (terms.account_rate)
-            reserve(tables.find_key(terms.account->id)->rate, *terms.account_rate);
+        terms.each_limit({use->cost, use->meters, use->is_further}, [&](const AppliedLimit& limit) {
+            if (!limit.rate || limit.units == 0) return;
+            RateCell& cell = tables.find_key(terms.holder(limit).id)->rate_cell(limit.counter());
+            if (cell.take(*limit.rate, now, limit.weight()))
+                places.push_back({i, &cell, *limit.rate, limit.weight()});
+        });
     }
     return places;
 }
@@ -94,7 +94,7 @@ asio::awaitable<Submitted> EdgeChecks::send(const CheckBatch& batch, bool& is_se
     Asked answer = co_await ask_leader(batch, is_sent);
     for (const ReservedPlace& place : places) {
         if (!answer || !answer->limits.verdicts[place.use].is_charged())
-            place.cell->give_back(place.limit, time);
+            place.cell->give_back(place.limit, time, place.weight);
     }
     if (!answer) co_return answer.error();
     limits_.take_balances(answer->limits);

@@ -87,9 +87,10 @@ asio::awaitable<bool> EdgeLimits::wait(LimitWait& waiting) {
     const auto time = std::chrono::steady_clock::now();
     if (!waiting.since) waiting.since = time;
     if (time - *waiting.since > limit_wait_max) co_return false;
-    const auto park = [this, is_read, key = waiting.key](Reply<Woken> reply) {
+    const auto park = [this, is_read, id = RateId{waiting.key, waiting.counter},
+                       weight = waiting.weight](Reply<Woken> reply) {
         if (!is_running_ || is_stopping_) return reply(Woken::stopping);
-        (is_read ? reads_ : draws_[key]).push_back({key, std::move(reply)});
+        (is_read ? reads_ : draws_[id]).push_back({id.key, weight, std::move(reply)});
         work_.cancel();
     };
     auto parked = await_reply_from<Woken>(executor_, park);
@@ -98,11 +99,15 @@ asio::awaitable<bool> EdgeLimits::wait(LimitWait& waiting) {
     co_return woken != Woken::stopping;
 }
 
-void EdgeLimits::wake(Queue& queue, std::size_t count) {
-    for (; count > 0 && !queue.empty(); --count) {
+std::uint32_t EdgeLimits::wake(Queue& queue, std::size_t places) {
+    for (; !queue.empty() && queue.front().weight <= places; queue.pop_front()) {
         replies_.add(queue.front().reply, Woken::try_again);
-        queue.pop_front();
+        places -= queue.front().weight;
     }
+    std::size_t needed = 0;
+    for (const Parked& parked : queue) needed += parked.weight;
+    needed -= std::min(needed, places);
+    return static_cast<std::uint32_t>(std::min<std::size_t>(needed, rate_limit_max));
 }
 
 // A check whose caller has hung up needs no places or balances.
@@ -130,7 +135,7 @@ asio::awaitable<void> EdgeLimits::run() {
 void EdgeLimits::tend() {
     drop_abandoned();
     watch_draws();
-    for (const KeyId& key : shares_.due(now())) draws_.try_emplace(key);
+    for (const RateId& id : shares_.due(now())) draws_.try_emplace(id);
     queue_changes(purses_.tend(tables_, now(), [this](const KeyId& key) {
         const auto found = heard_.find(key);
         return found == heard_.end() ? LeaseHolders{} : found->second.holders;
@@ -152,10 +157,9 @@ void EdgeLimits::send_draws() {
     std::vector<RateDraw> draws;
     for (auto entry = draws_.begin();
          entry != draws_.end() && draws.size() < allowance_items_max;) {
-        auto& [key, queue] = *entry;
-        wake(queue, shares_.answerable(key, time));
-        if (const auto draw = shares_.draw(key, static_cast<std::uint32_t>(queue.size()), time))
-            draws.push_back(*draw);
+        auto& [id, queue] = *entry;
+        const std::uint32_t waiting = wake(queue, shares_.answerable(id, time));
+        if (const auto draw = shares_.draw(id, waiting, time)) draws.push_back(*draw);
         entry = queue.empty() ? draws_.erase(entry) : std::next(entry);
     }
     if (draws.empty()) return;
@@ -277,10 +281,15 @@ void EdgeLimits::take_balances(const LimitsAnswer& answer) {
         // The counts of another revision would lose a credit, or the feed would add it again.
         const bool is_same =
             key.revision == balance.revision && key.plan.recounted_seq <= answer.seq;
-        const RateLimit* rate = terms_in(tables_, *entry, key).rate;
-        if (rate && is_same) entry->rate.raise(balance.rate_bits, *rate, now());
-        if (!key.quota()) continue;
-        if (key.quota()->overdraft > 0 && answer.seq < tables_.balances().heard_seq()) continue;
+        const KeyTerms terms = terms_in(tables_, *entry, key);
+        const auto raise = [&](std::uint64_t counter, std::uint64_t bits) {
+            const RateLimit* rate = rate_with_counter(terms, counter);
+            if (rate && is_same) entry->rate_cell(counter).raise(bits, *rate, now());
+        };
+        raise(0, balance.rate_bits);
+        for (const auto& [counter, bits] : balance.further_rates) raise(counter, bits);
+        if (!key.quota() && key.named_limits().empty()) continue;
+        if (is_watched(key) && answer.seq < tables_.balances().heard_seq()) continue;
         Heard& heard = heard_[key.id];
         if (answer.seq < heard.seq) continue;
         heard = {.seq = answer.seq, .at = system_boot_clock().now(), .holders = balance.holders};

@@ -40,6 +40,7 @@ private:
     // A check that waits for rate places or balances.
     struct Parked {
         KeyId key;
+        std::uint32_t weight;
         Reply<Woken> reply;
     };
     using Queue = std::deque<Parked>;
@@ -62,7 +63,8 @@ private:
     void poll_balances();
     void send(HttpCall call, Duration deadline, std::size_t& running, Answered answered);
     void queue_changes(const std::vector<Command>& commands);
-    void wake(Queue& queue, std::size_t count = SIZE_MAX);
+    // Wakes checks in order, as far as so many places go. Returns how many more the others need.
+    std::uint32_t wake(Queue& queue, std::size_t places = SIZE_MAX);
     void drop_abandoned();
     Timestamp now() const;
 
@@ -77,7 +79,7 @@ private:
     BackgroundCalls calls_;
     boost::asio::steady_timer work_, ended_;
 
-    std::map<KeyId, Queue> draws_;  // an empty queue stands for a draw that no check waits for
+    std::map<RateId, Queue> draws_;  // an empty queue stands for a draw that no check waits for
     // The calls that the edge still counts on, by when they were sent.
     std::map<BootTime, std::vector<RateDraw>> sent_draws_;
     BootTime drawn_at_{}, probed_at_{};

@@ -63,7 +63,8 @@ std::string all_balance_records(const Tables& tables) {
     for (std::size_t i = 0; i < tables.keys().size(); ++i) {
         const ReadGuard reading = tables.read();
         const KeyEntry& entry = tables.keys()[i];
-        if (const KeyUse use = entry.use(); use.quota_spent == 0 && use.credits == 0) continue;
+        const KeyUse use = entry.use();
+        if (use.quota_spent == 0 && use.credits == 0 && use.meters.empty()) continue;
         entry.read(key);
         page.counts.push_back(counts_of(entry, key));
         if (page.counts.size() == balance_page_keys_max)

@@ -24,7 +24,8 @@ constexpr std::chrono::seconds upstream_connect_max{3};
 // Servers and load balancers commonly close idle connections after a minute.
 constexpr std::chrono::seconds upstream_idle_max{45};
 constexpr std::size_t upstream_idle_links_max = 32;
-constexpr std::size_t upstream_answer_bytes_max = std::size_t{8} * 1024 * 1024;
+// Enough for the balances of a thousand customers who use every meter.
+constexpr std::size_t upstream_answer_bytes_max = std::size_t{32} * 1024 * 1024;
 // What a server's answer to a probe may take, beyond twice the usual time.
 constexpr Duration probe_slack{120};
 constexpr Duration hang_look_interval{40};

@@ -25,7 +25,9 @@ asio::awaitable<Submitted> MemberRoute::send(const CheckBatch& batch, bool& is_s
 
 asio::awaitable<Submitted> MemberRoute::ask_leader(const CheckBatch& batch) {
     const auto now = std::chrono::steady_clock::now();
-    if (now >= older_until_ || cluster_.status().term != older_term_) {
+    // Single checks carry no meters, and every leader of that format knows batches.
+    const bool may_be_older = sequencer_.ledger_format() < meters_format;
+    if (!may_be_older || now >= older_until_ || cluster_.status().term != older_term_) {
         const PassedBatch asked{encode_limits(batch)};
         auto asking = cluster_.ask_leader_once(encode_question(asked), leader_deadline / 2);
         const Passed passed = co_await std::move(asking);
@@ -44,7 +46,7 @@ asio::awaitable<Submitted> MemberRoute::ask_leader(const CheckBatch& batch) {
         if (!why) co_return Unavailable::outcome_unknown;
         if (*why == Unavailable::stopping) co_return Unavailable::not_leading;
         // This is also what an older version says to a question that it doesn't know.
-        if (*why != Unavailable::queue_full) co_return *why;
+        if (*why != Unavailable::queue_full || !may_be_older) co_return *why;
         older_term_ = cluster_.status().term;
         older_until_ = now + leader_deadline;
     }

@@ -244,12 +244,12 @@ std::optional<PassedAnswer> response_of(passed::Response::Reader in) {
 
 std::optional<PassedAnswer> verdict_of(passed::Verdict::Reader in) {
     if (in.getOutcome() >= outcomes_count) return {};
-    if (in.getExceeded() > static_cast<std::uint8_t>(Limit::account_quota)) return {};
+    if (in.getExceeded() > static_cast<std::uint8_t>(Limit::named)) return {};
     PassedVerdict verdict;
     verdict.seq = in.getSeq();
     verdict.use.outcome = static_cast<Outcome>(in.getOutcome());
-    verdict.use.quota_remaining = in.getQuotaRemaining();
-    verdict.use.account_remaining = in.getAccountRemaining();
+    verdict.use.add_remaining(Limit::quota, in.getQuotaRemaining());
+    verdict.use.add_remaining(Limit::account_quota, in.getAccountRemaining());
     verdict.use.exceeded = static_cast<Limit>(in.getExceeded());
     verdict.replayed = in.getReplayed();
     verdict.mismatched = in.getMismatched();
@@ -331,8 +331,8 @@ std::string encode_answer(const PassedAnswer& answer) {
         auto said = out.initVerdict();
         said.setSeq(verdict->seq);
         said.setOutcome(static_cast<std::uint8_t>(verdict->use.outcome));
-        said.setQuotaRemaining(verdict->use.quota_remaining);
-        said.setAccountRemaining(verdict->use.account_remaining);
+        said.setQuotaRemaining(verdict->use.remaining(Limit::quota));
+        said.setAccountRemaining(verdict->use.remaining(Limit::account_quota));
         said.setExceeded(static_cast<std::uint8_t>(verdict->use.exceeded));
         said.setReplayed(verdict->replayed);
         said.setMismatched(verdict->mismatched);

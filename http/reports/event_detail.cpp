@@ -47,15 +47,32 @@ std::string cost_detail(const JsonValue& row) {
     return "charged " + cost + " to " + id + ", " + remaining->text + " left";
 }
 
+std::string meters_detail(const JsonValue& row) {
+    std::string out;
+    for (const JsonValue& use : items_at(row, "meters")) {
+        append(out, ", ", text_at(use, "meter") + " " + cell_text(use.find("units")));
+        for (const std::string part : {"fromCredits", "overage"})
+            if (const JsonValue* units = use.find(part)) out += " " + part + " " + units->text;
+    }
+    return (out.empty() ? "stated the balances" : "counted " + out) + " for " +
+           text_at(row, "keyId");
+}
+
 // Rows are told apart by scope, address and more; here only outcomes are.
 std::string uses_detail(const JsonValue& rows) {
     std::map<std::string, std::uint64_t> counts;
     std::string first, last, costs;
     for (const JsonValue& row : rows.items) {
         if (const std::uint64_t count = number_of(row, "count"); count > 0) {
-            counts[text_at(row, "outcome")] += count;
+            std::string outcome = text_at(row, "outcome");
+            append(outcome, " by ", text_at(row, "exceeded"));
+            counts[outcome] += count;
         } else {
-            append(costs, "; ", cost_detail(row));
+            const bool has_cost =
+                number_of(row, "cost") > 0 || row.find("refunded") || row.find("usedAt");
+            const bool has_meters = row.find("meters") || (row.find("balances") && !has_cost);
+            if (has_cost || !has_meters) append(costs, "; ", cost_detail(row));
+            if (has_meters) append(costs, "; ", meters_detail(row));
         }
         // RFC 3339 of one length each: as text they stand in the order of time.
         const std::string begin = text_at(row, "first");
@@ -153,6 +170,8 @@ std::string plan_detail(const JsonValue& data) {
         if (!old || to_json(*old) != to_json(member))
             out += "; " + member.name + ": " + cell_text(old) + " -> " + cell_text(&member);
     }
+    for (const std::string name : {"scopes", "namedLimits"})
+        if (before->find(name) && !after->find(name)) out += "; " + name + " removed";
     return out;
 }
 
@@ -186,6 +205,8 @@ std::string notice_detail(const JsonValue& data) {
         return out + " was used on " + cell("day") + " (" + cell("cause") + ")";
     if (notice != "api_key.quota_reached") return out + " " + members_detail(data);
     out += " has used " + cell("percent") + " % of " + cell("limit");
+    if (data.find("limitName")) out += " " + cell("meter") + " (" + cell("limitName") + ")";
+    if (data.find("overage")) out += " and the overage of " + cell("overage");
     append(out, "; resets at ", text_at(data, "resetsAt"));
     return out;
 }

@@ -23,6 +23,8 @@ std::optional<Duration> read_window(const JsonField& field) {
     return std::nullopt;
 }
 
+}  // namespace
+
 bool read_quota_window(const JsonField& field, QuotaLimit& quota) {
     // The same as null, for clients whose types can't tell null from a missing member.
     if (field.is(JsonKind::string) && field->text == "never") return true;
@@ -56,6 +58,8 @@ void read_quota_anchor(const JsonField& field, QuotaLimit& quota) {
     else
         field.refuse(FieldProblem::not_an_anchor);
 }
+
+namespace {
 
 void read_own_window(const JsonField& field, QuotaOverride& own) {
     QuotaLimit& quota = own.values;

@@ -21,6 +21,10 @@ std::string read_billing_anchor(const JsonField& field);
 
 std::optional<Resource> read_resource(const JsonField& field);
 std::optional<RateLimit> read_rate_limit(const JsonField& field);
+// The parts of a quota's calendar, in this order. The first returns whether the window is valid.
+bool read_quota_window(const JsonField& field, QuotaLimit& quota);
+void read_time_zone(const JsonField& field, QuotaLimit& quota);
+void read_quota_anchor(const JsonField& field, QuotaLimit& quota);
 std::optional<QuotaLimit> read_quota(const JsonField& field);
 // Merges the field's members into `current`. A null returns a member to the plan's value, except
 // for `window`, where it means a quota that never refills, as in any other quota.

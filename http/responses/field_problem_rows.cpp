@@ -229,6 +229,15 @@ constexpr auto field_problem_rows = std::to_array<FieldProblemRow>({
       "set billingAnchor instead.",
       "Un día de inicio necesita la ventana week, month o year. Para fijar el día de facturación "
       "de un cliente con plan, usa billingAnchor."}},
+    {FieldProblem::not_a_meter_name,
+     {"Must be 1 to 40 characters of A-Z, a-z, 0-9, '.', _ and -, starting with a letter.",
+      "Debe tener de 1 a 40 caracteres (A-Z, a-z, 0-9, '.', _ y -) y empezar con una letra."}},
+    {FieldProblem::built_in_meter,
+     {"The meters checks and cost are built in, and can't be named here.",
+      "Los medidores checks y cost son predefinidos y no se pueden indicar aquí."}},
+    {FieldProblem::not_an_overage,
+     {"Must be a whole number, or the text unlimited.",
+      "Debe ser un número entero o el texto unlimited."}},
     {FieldProblem::not_a_webhook_url,
      {"Must be a URL such as https://example.com/hooks, in ASCII, without spaces, a user name or a "
       "fragment.",

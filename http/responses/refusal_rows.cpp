@@ -34,10 +34,10 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
      {"An environment that still has keys can't be removed: {0}",
       "No se puede eliminar un entorno que todavía tiene claves: {0}"}},
     {Refusal::document_too_large, "document_too_large", ApiError::invalid_request,
-     {"The key, workspace, identity document or portal link is too large. Size of its texts and "
-      "lists, and the limit, in bytes: {0}",
-      "La clave, el espacio de trabajo o el enlace del portal es demasiado grande. Tamaño de sus "
-      "textos y listas, y límite, en bytes: {0}"}},
+     {"The key, customer, plan, workspace, identity document or portal link is too large. Size "
+      "of its texts and lists, and the limit, in bytes: {0}",
+      "La clave, el cliente, el plan, el espacio de trabajo o el enlace del portal es demasiado"
+      " grande. Tamaño de sus textos y listas, y límite, en bytes: {0}"}},
     {Refusal::digest_taken, "digest_taken", ApiError::conflict,
      {"A key with this digest already exists.",
       "Ya existe una clave con este hash (digest)."}},
@@ -131,6 +131,9 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
       "alone. If a key shares the quota of its customer or account, credit that instead.",
       "Esta API key o este cliente no tiene cuota propia. Defina una, con límite 0 para usar solo "
       "créditos. Si una API key comparte la cuota de su cliente o cuenta, abónelos allí."}},
+    {Refusal::meter_without_quota, "meter_without_quota", ApiError::conflict,
+     {"The customer has no quota on {0}. Set `meter` to one that has a quota: {1}",
+      "El cliente no tiene cuota en {0}. Indique en `meter` un medidor con cuota: {1}"}},
     {Refusal::too_many_credits, "too_many_credits", ApiError::conflict,
      {"A key can have at most {0} credits.",
       "Una API key puede tener como máximo {0} créditos."}},
@@ -257,6 +260,62 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
     {Refusal::unknown_plan, "unknown_plan", ApiError::invalid_request,
      {"The workspace has no plan {0}.",
       "El espacio de trabajo no tiene ningún plan {0}."}},
+    {Refusal::unknown_meter, "unknown_meter", ApiError::invalid_request,
+     {"No such meter: {0}",
+      "No existe el medidor: {0}"}},
+    {Refusal::meter_in_use, "meter_in_use", ApiError::conflict,
+     {"The meter {0} can't be removed, because this plan or customer has a limit or credits on "
+      "it: {1}",
+      "No se puede eliminar el medidor {0}, porque este plan o cliente tiene un límite o "
+      "créditos en él: {1}"}},
+    {Refusal::name_reserved, "name_reserved", ApiError::invalid_request,
+     {"This name belongs to a built-in meter or limit: {0}",
+      "Este nombre pertenece a un medidor o límite predefinido: {0}"}},
+    {Refusal::too_many_limits, "too_many_limits", ApiError::invalid_request,
+     {"A workspace can have 128 meters, and a plan or customer 128 named limits, with 4 on each"
+      " meter. `except` takes 8 meters.",
+      "Un espacio de trabajo admite 128 medidores, y un plan o cliente 128 límites con nombre, "
+      "4 por medidor. `except` admite 8 medidores."}},
+    {Refusal::wrong_limit_kind, "wrong_limit_kind", ApiError::invalid_request,
+     {"This doesn't suit the limit's kind. A rate needs a fixed window such as 1m, and a limit "
+      "from 1 to 1,000,000,000. Only a rate has per and except, and only a quota has overage, "
+      "overdraft, timeZone and anchor.",
+      "Esto no corresponde al tipo del límite. Un rate necesita una ventana fija como 1m y un "
+      "límite de 1 a 1 000 000 000. Solo un rate tiene per y except, y solo una cuota tiene "
+      "overage, overdraft, timeZone y anchor."}},
+    {Refusal::limit_incomplete, "limit_incomplete", ApiError::invalid_request,
+     {"The customer's plan has no limit {0}, so this one needs kind, meter, limit and window.",
+      "El plan del cliente no tiene el límite {0}, así que este necesita kind, meter, limit y "
+      "window."}},
+    {Refusal::limit_never_applies, "limit_never_applies", ApiError::invalid_request,
+     {"All checks under this limit count on {0}, so they would all be exempt.",
+      "Todas las verificaciones bajo este límite cuentan en {0}, así que todas quedarían "
+      "exentas."}},
+    {Refusal::overage_misplaced, "overage_misplaced", ApiError::invalid_request,
+     {"Only a meter's quota with the longest window can have overage. On `cost`, none can while"
+      " there is also a `quota`. Set this overage to 0, or do without the other quota: {0}",
+      "Solo la cuota de un medidor con la ventana más larga puede tener overage. En `cost`, "
+      "ninguna puede mientras haya también una `quota`. Ponga este overage a 0 o prescinda de "
+      "la otra cuota: {0}"}},
+    {Refusal::cap_too_high, "cap_too_high", ApiError::invalid_request,
+     {"The cap can't be above the overage that is allowed: {0}",
+      "El tope no puede superar el excedente permitido: {0}"}},
+    {Refusal::plan_for_customers, "plan_for_customers", ApiError::invalid_request,
+     {"The plan {0} has named limits, so only a customer can have it. Make the owner a customer"
+      " on that plan.",
+      "El plan {0} tiene límites con nombre, así que solo puede tenerlo un cliente. Convierta "
+      "al titular en cliente de ese plan."}},
+    {Refusal::plan_has_keys, "plan_has_keys", ApiError::conflict,
+     {"Only customers can have named limits, but others are on this plan (keys: {0}, accounts: "
+      "{1}). Adopt their owners or move them to another plan first.",
+      "Solo los clientes pueden tener límites con nombre, pero este plan tiene otros usuarios "
+      "(claves: {0}, cuentas: {1}). Antes hay que adoptar a sus titulares o pasarlos a otro "
+      "plan."}},
+    {Refusal::plan_escaped, "plan_escaped", ApiError::conflict,
+     {"A new key would escape the scopes of this owner's plan. Make the owner a customer, or name a"
+      " plan or account in the session.",
+      "Una clave nueva eludiría los permisos del plan de este propietario. Hágalo cliente o "
+      "indique un plan o una cuenta en la sesión."}},
     {Refusal::plan_is_default, "plan_is_default", ApiError::conflict,
      {"This is the workspace's default plan. Change defaultPlan first.",
       "Es el plan predeterminado del espacio de trabajo. Cambie antes defaultPlan."}},

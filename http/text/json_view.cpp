@@ -30,7 +30,30 @@ void append_indented(std::string& out, const JsonValue& value, std::size_t level
 
 std::string text_of(const JsonValue* value);
 
+std::string members_text(const JsonValue& value) {
+    std::string text;
+    for (const JsonValue& member : value.items) {
+        text += (text.empty() ? "" : " ") + member.name + "=" + text_of(&member);
+    }
+    return text.empty() ? "-" : text;
+}
+
+// Named limits get a row each, with all their fields.
+void add_detail(Table& table, const std::string& name, const JsonValue& member) {
+    if (member.name != "namedLimits") return table.rows.push_back({name, cell_text(&member)});
+    for (const JsonValue& limit : member.items)
+        table.rows.push_back(
+            {escape_controls(name + "." + limit.name), escape_controls(members_text(limit))});
+}
+
 std::string object_text(const JsonValue& value) {
+    // The short form of a limit would hide a change of its meter or overage.
+    if (value.name == "namedLimits" && !value.items.empty()) {
+        std::string text;
+        for (const JsonValue& one : value.items)
+            text += (text.empty() ? "" : " ") + one.name + "(" + members_text(one) + ")";
+        return text;
+    }
     const JsonValue* const limit = value.find("limit");
     const JsonValue* const window = value.find("window");
     const JsonValue* const left = value.find("remaining");
@@ -60,11 +83,7 @@ std::string object_text(const JsonValue& value) {
         const std::string name = text_of(value.find("name"));
         return kind->text + "/" + id->text + (name == "-" ? "" : " (" + name + ")");
     }
-    std::string text;
-    for (const JsonValue& member : value.items) {
-        text += (text.empty() ? "" : " ") + member.name + "=" + text_of(&member);
-    }
-    return text.empty() ? "-" : text;
+    return members_text(value);
 }
 
 std::string text_of(const JsonValue* value) {
@@ -148,13 +167,13 @@ Table details_of(const JsonValue& value) {
         // On one line, a narrow terminal would cut off the limits that a plan gives.
         if (member.name == "limits" && member.kind == JsonKind::object) {
             for (const JsonValue& part : member.items)
-                table.rows.push_back({"limits." + part.name, cell_text(&part)});
+                add_detail(table, "limits." + part.name, part);
             continue;
         }
         const bool listed = member.kind == JsonKind::array && !member.items.empty() &&
                             member.items.front().kind == JsonKind::object;
         if (!listed) {
-            table.rows.push_back({member.name, cell_text(&member)});
+            add_detail(table, member.name, member);
             continue;
         }
         for (const JsonValue& item : member.items) {

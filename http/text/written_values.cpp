@@ -173,6 +173,12 @@ std::optional<JsonValue> written_window(std::string_view text, LimitForm form) {
     return {};
 }
 
+JsonValue written_named_window(std::string_view text, const JsonValue& limit) {
+    const LimitForm form = text_at(limit, "kind") == "rate" ? LimitForm::rate : LimitForm::quota;
+    const JsonValue window = written_window(text, form).value_or(json_text(std::string(text)));
+    return window.kind == JsonKind::null ? json_text("never") : window;
+}
+
 Result<JsonValue, std::string> written_limit(std::string_view text, LimitForm form) {
     if (says_no_limit(without_blanks(text))) return JsonValue{};
     const std::size_t slash = text.find('/');

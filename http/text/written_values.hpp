@@ -36,6 +36,8 @@ enum class LimitForm : std::uint8_t { rate, quota };
 
 // Returns the API's `window` for a duration or a name such as "Monthly"; null for "never".
 std::optional<JsonValue> written_window(std::string_view text, LimitForm form);
+// The same for a named limit, by its `kind`. Here "never" and unknown words stay texts.
+JsonValue written_named_window(std::string_view text, const JsonValue& limit);
 
 // Returns the API's object for N, N/WINDOW or a quota's N/WINDOW@ANCHOR; null if `says_no_limit`.
 // The API checks the ranges, and refuses an unknown window or anchor.

@@ -8,7 +8,7 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
+#include <vector>
 
 namespace keyledger { inline namespace http {
 namespace {
@@ -20,11 +20,19 @@ std::int64_t unleased_units(const KeyEntry& entry, const QuotaLimit& quota, cons
     return std::min(quota_remaining(quota, use, now), quota_remaining(quota, entry.use(), now));
 }
 
-// If both are used up, the client must wait for the longer window.
-void show_burst_if_tighter(Check& check, std::uint32_t left) {
-    if (left >= check.rate_remaining) return;
-    check.rate = check.terms.burst;
-    check.rate_remaining = left;
+// The window of `quota` is the check's, which may anticipate a change of plan.
+Payer payer_of_limit(const Check& check, const CheckedLimit& limit) {
+    return {&check.entry_of(limit), limit.quota, limit.named,
+            static_cast<std::int64_t>(limit.units),
+            limit.named ? Timestamp{} : check.end_of(limit)};
+}
+
+void subtract_overdrawn(const Overdrafts& overdrafts, const Check& check, CheckedLimit& limit) {
+    if (limit.quota->overdraft > 0 || limit.is_unlimited())
+        limit.standing =
+            overdrafts.standing(payer_of_limit(check, limit), limit.standing, check.now);
+    else if (limit.named && !limit.standing)
+        limit.standing = standing_of(*limit.named, check.use_of(limit), check.now);
 }
 
 }  // namespace
@@ -33,11 +41,16 @@ void look_up_account(const Tables& tables, Check& check) {
     thread_local CheckedAccount account;
     account.entry = tables.find_key(*check.state->settings.account);
     if (!account.entry) return;
+    // Named limits need memory in several places, which arrives while the check does other work.
+    const RateCells& rates = account.entry->workspace.rates;
+    const std::array holders{check.key, account.entry};
+    for (const KeyEntry* holder : holders) rates.fetch_slot_ahead(*holder);
+    account.entry->fetch_meters_ahead();
     account.entry->read(account.state);
+    if (!account.state.named_limits().empty())
+        for (const KeyEntry* holder : holders) rates.fetch_cells_ahead(*holder);
     account.use = account.entry->use();
     AccountStanding::of(&account.state).impose_on(*check.state);
-    account.rate_remaining = 0;
-    account.quota_remaining.reset();
     check.account = &account;
 }
 
@@ -46,179 +59,145 @@ void follow_next_plan(const Tables& tables, Check& check) {
     if (!is_next_plan_due(account.state, check.now)) return;
     const Plans& plans = account.entry->workspace.state.load()->plans;
     anticipate_next_plan(account.state, account.use, plans, check.now, tables.known_format());
+    AccountStanding::of(&account.state).limit_scopes_of(*check.state);
 }
 
-CheckRates::Window CheckRates::own() const {
-    return {check_.key->id, check_.key->rate, *check_.terms.rate, shares_};
+inline RateMeter CheckRates::meter_of(const AppliedLimit& limit) const {
+    const KeyEntry& entry = check_.entry_of(limit);
+    const std::uint64_t counter = limit.counter();
+    return {{entry.id, counter}, entry.rate_cell(counter), *limit.rate, limit.weight()};
 }
 
-CheckRates::Window CheckRates::burst() const {
-    return {burst_id(check_.key->id), check_.key->burst(), *check_.terms.burst,
-            check_.draws_bursts ? shares_ : nullptr};
-}
-
-CheckRates::Window CheckRates::shared() const {
-    const KeyEntry& account = *check_.account->entry;
-    return {account.id, account.rate, *check_.terms.account_rate, shares_};
+inline RateShares* CheckRates::shares_of(const AppliedLimit& limit) const {
+    return limit.is_burst && !check_.draws_bursts ? nullptr : shares_;
 }
 
 void CheckRates::read() {
-    const auto remaining = [this](const Window& window) {
-        const auto& [id, cell, limit, shares] = window;
-        return shares ? shares->remaining({id, cell, limit}, check_.now)
-                      : cell.remaining(limit, check_.now);
-    };
-    const KeyTerms& terms = check_.terms;
-    check_.rate = terms.rate;
-    if (terms.rate) check_.rate_remaining = remaining(own());
-    if (terms.burst) show_burst_if_tighter(check_, remaining(burst()));
-    if (terms.account_rate) check_.account->rate_remaining = remaining(shared());
+    for (CheckedLimit& limit : check_.limits)
+        if (limit.rate) read(limit);
+}
+
+void CheckRates::read(CheckedLimit& limit) {
+    const RateMeter meter = meter_of(limit);
+    RateShares* shares = shares_of(limit);
+    limit.place.left = shares ? shares->remaining(meter, check_.now)
+                              : meter.cell.remaining(meter.limit, check_.now);
 }
 
 bool CheckRates::take() {
-    if (check_.skips_rate) [[unlikely]] {
-        read();
-        return true;
-    }
-    const KeyTerms& terms = check_.terms;
-    if (terms.rate) {
-        own_ = take_one(own(), Limit::rate);
-        if (!own_.is_taken() && terms.account_rate) read();
-        check_.rate_remaining = own_.left;
-        if (!own_.is_taken() || (terms.burst && !take_burst())) return false;
-    }
-    if (!terms.account_rate) return true;
-    shared_ = take_one(shared(), Limit::account_rate);
-    if (!shared_.is_taken()) {
-        give_back();
-        read();
-    }
-    check_.account->rate_remaining = shared_.left;
-    return shared_.is_taken();
-}
-
-[[gnu::noinline]] bool CheckRates::take_burst() {
-    burst_ = take_one(burst(), Limit::rate);
-    if (!burst_.is_taken()) {
-        give_back();
-        read();
-    }
-    show_burst_if_tighter(check_, burst_.left);
-    return burst_.is_taken();
-}
-
-RatePlace CheckRates::take_one(const Window& window, Limit name) {
-    const auto& [id, cell, limit, shares] = window;
-    RatePlace place;
-    if (shares)
-        place = shares->take({id, cell, limit}, check_.now, check_.freshness != Freshness::current);
-    else if (const auto left = cell.take(limit, check_.now))
-        place = {RatePlace::Kind::own, *left};
-    if (place.is_taken()) return place;
-
-    check_.outcome = Outcome::rate_limited;
-    check_.exceeded = name;
-    check_.lacks_places = place.kind == RatePlace::Kind::must_draw;
-    if (check_.lacks_places && check_.wait) {
-        check_.wait->need = LimitWait::Need::rate_places;
-        check_.wait->key = id;
-    }
-    return place;
-}
-
-void CheckRates::give_back() {
-    const auto undo = [this](const Window& window, RatePlace place) {
-        const auto& [id, cell, limit, shares] = window;
-        if (shares)
-            shares->give_back({id, cell, limit}, place, check_.now);
-        else
-            cell.give_back(limit, check_.now);
-    };
-    assert(check_.terms.rate || !own_.is_taken());
-    if (own_.is_taken()) undo(own(), own_);
-    if (burst_.is_taken()) undo(burst(), burst_);
-    if (shared_.is_taken()) undo(shared(), shared_);
-}
-
-bool pay_from_lease(QuotaPurses& purses, RateShares* shares, Check& check) {
-    CheckedAccount* account = check.account;
-    const bool is_shared = check.terms.account_quota != nullptr;
-    if (is_shared == (check.terms.quota != nullptr)) return false;
-    const KeyState& payer = is_shared ? account->state : *check.state;
-    const QuotaLimit& quota = *payer.quota();
-    if (!quota.lease) return false;
-    const KeyUse& use = is_shared ? account->use : check.use;
-    if (quota_remaining(quota, use, check.now) < 0) return false;  // a charge has left a debt
-
-    CheckRates rates(check, shares);
-    if (!rates.take()) {
-        add_held_units(purses, check);
-        // A light edge starts without counts. It asks once, and not for each check of a flood.
-        if (shares && check.use.total == 0 && use.total == 0) wait_for_balances(check);
-        return true;
-    }
-    const KeyEntry& entry = is_shared ? *account->entry : *check.key;
-    const auto held = purses.pay(entry, payer, check.cost, check.now);
-    if (!held) {
-        rates.give_back();
+    for (CheckedLimit& limit : check_.limits) {
+        if (!limit.rate) continue;
+        if (limit.units == 0) [[unlikely]] {
+            read(limit);
+            continue;
+        }
+        const RateMeter meter = meter_of(limit);
+        if (RateShares* shares = shares_of(limit))
+            limit.place = shares->take(meter, check_.now, check_.freshness != Freshness::current);
+        else if (const auto left = meter.cell.take(meter.limit, check_.now, meter.weight))
+            limit.place = {RatePlace::Kind::own, *left};
+        if (limit.place.is_taken()) continue;
+        refuse(limit);
         return false;
     }
-    (is_shared ? account->quota_remaining : check.quota_remaining) =
-        unleased_units(entry, quota, use, check.now) + static_cast<std::int64_t>(*held);
     return true;
 }
 
-bool has_overdrafts(const Check& check) {
-    const auto is_exact = [](const QuotaLimit* quota) { return quota && quota->overdraft == 0; };
-    return !is_exact(check.terms.quota) && !is_exact(check.terms.account_quota);
+[[gnu::noinline]] void CheckRates::refuse(const CheckedLimit& full) {
+    check_.deny(full);
+    check_.lacks_places = full.place.kind == RatePlace::Kind::must_draw;
+    if (LimitWait* wait = check_.lacks_places ? check_.wait : nullptr) {
+        wait->need = LimitWait::Need::rate_places;
+        wait->key = check_.entry_of(full).id;
+        wait->counter = full.counter();
+        wait->weight = full.weight();
+    }
+    give_back();
+    // The window that is too full for this check may have room for a lighter one.
+    for (CheckedLimit& limit : check_.limits)
+        if (limit.rate && (&limit != &full || limit.units > 1)) read(limit);
 }
 
-bool pay_from_overdrafts(UseBatcher& uses, std::size_t thread, CountedUse use, RateShares* shares,
-                         const BalanceWatch* watch, Check& check) {
-    CheckRates rates(check, shares);
-    if (!rates.take()) {
-        subtract_overdrawn_units(uses.overdrafts(), check);
-        return true;
+void CheckRates::give_back() {
+    for (CheckedLimit& limit : check_.limits) {
+        if (!limit.place.is_taken()) continue;
+        const RateMeter meter = meter_of(limit);
+        if (RateShares* shares = shares_of(limit))
+            shares->give_back(meter, limit.place, check_.now);
+        else
+            meter.cell.give_back(meter.limit, check_.now, meter.weight);
+        limit.place = {};
     }
-    std::array<Payer, 2> both;
-    std::size_t count = 0;
-    CheckedAccount* account = check.account;
-    if (const QuotaLimit* quota = check.terms.quota)
-        both.at(count++) = {*check.key, *quota, check.use, check.now};
-    if (const QuotaLimit* quota = check.terms.account_quota)
-        both.at(count++) = {*account->entry, *quota, account->use, check.now};
-    const std::span payers(both.data(), count);
-    if (use.cost > 0) use.terms = overdraft_terms(payers, use.terms);
+}
 
+bool LocalPayment::take_leased_units(Check& check) const {
+    const KeyEntry& entry = check.entry_of(*leased);
+    const auto held = purses.pay(entry, check.terms.holder(*leased), check.cost, check.now);
+    if (!held) return false;
+    const std::int64_t rest =
+        unleased_units(entry, *leased->quota, check.use_of(*leased), check.now);
+    leased->standing = QuotaStanding{.balance = rest + static_cast<std::int64_t>(*held)};
+    return true;
+}
+
+Payment LocalPayment::take_overdrawn_units(Check& check, const CountedUse& use) const {
+    const auto is_due = [this](const CheckedLimit& limit) {
+        return limit.quota && !limit.is_paid && &limit != leased;
+    };
+    thread_local std::vector<Payer> buffer;
+    std::vector<Payer>& payers = buffer;
+    payers.clear();
+    for (const CheckedLimit& limit : check.limits)
+        if (is_due(limit)) payers.push_back(payer_of_limit(check, limit));
+    if (payers.empty()) return {};
     const Payment payment = uses.count_if_paid(thread, use, payers, watch);
-    if (payment.kind == Payment::Kind::paid) {
-        for (const Payer& payer : payers) {
-            const bool is_account = account && payer.entry != check.key;
-            (is_account ? account->quota_remaining : check.quota_remaining) = payer.remaining;
-        }
-        check.is_counted = true;
-        return true;
+    if (payment.kind != Payment::Kind::paid) return payment;
+    check.is_counted = true;
+    auto next = payers.begin();
+    for (CheckedLimit& limit : check.limits) {
+        if (!is_due(limit)) continue;
+        const Payer& payer = *next++;
+        limit.end = payer.window_end;
+        limit.standing = payer.standing;
     }
-    rates.give_back();
-    check.is_running_out = payment.kind == Payment::Kind::running_out;
-    if (payment.kind != Payment::Kind::used_up) return false;
-    rates.read();
-    check.outcome = Outcome::quota_exceeded;
-    check.exceeded = payment.refused_by->entry == check.key ? Limit::quota : Limit::account_quota;
+    return payment;
+}
+
+bool LocalPayment::pay(Check& check, CountedUse use) const {
+    if (leased && quota_remaining(*leased->quota, check.use_of(*leased), check.now) < 0)
+        return false;  // a charge has left a debt
+    CheckRates rates(check, shares);
+    if (rates.take()) {
+        use.is_leased = leased != nullptr;
+        const Payment payment = leased && !take_leased_units(check)
+                                    ? Payment{Payment::Kind::ask_leader}
+                                    : take_overdrawn_units(check, use);
+        if (payment.kind == Payment::Kind::paid) {
+            if (!check.skips_rate) return true;
+            if (!leased) add_held_units(purses, check);
+            for (CheckedLimit& limit : check.limits)
+                if (limit.quota && limit.is_paid)
+                    subtract_overdrawn(uses.overdrafts(), check, limit);
+            return true;
+        }
+        rates.give_back();
+        check.is_running_out = payment.kind == Payment::Kind::running_out;
+        if (payment.kind != Payment::Kind::used_up) return false;
+        rates.read();
+        check.deny(
+            *std::ranges::find(check.limits, payment.refused_by->quota, &CheckedLimit::quota));
+    } else if (leased && shares && check.use.total == 0 && check.use_of(*leased).total == 0) {
+        // A light edge starts without counts. It asks once, and not for each check of a flood.
+        wait_for_balances(check);
+    }
+    add_held_units(purses, check);
     subtract_overdrawn_units(uses.overdrafts(), check);
     return true;
 }
 
 void subtract_overdrawn_units(const Overdrafts& overdrafts, Check& check) {
-    const auto subtract = [&](const KeyEntry& entry, const QuotaLimit* quota, const KeyUse& use,
-                              std::optional<std::int64_t>& left) {
-        if (quota && quota->overdraft > 0)
-            left = overdrafts.remaining({entry, *quota, use, check.now}, left, check.now);
-    };
-    subtract(*check.key, check.terms.quota, check.use, check.quota_remaining);
-    if (CheckedAccount* account = check.account)
-        subtract(*account->entry, check.terms.account_quota, account->use,
-                 account->quota_remaining);
+    for (CheckedLimit& limit : check.limits)
+        if (limit.quota) subtract_overdrawn(overdrafts, check, limit);
 }
 
 void wait_for_balances(Check& check) {
@@ -230,19 +209,17 @@ void wait_for_balances(Check& check) {
 }
 
 void add_held_units(const QuotaPurses& purses, Check& check) {
-    const auto add = [&](const KeyEntry& entry, const KeyState& key, const KeyUse& use,
-                         std::optional<std::int64_t>& left) {
-        const auto& quota = key.quota();
-        if (!quota->lease) return;
-        const auto held = static_cast<std::int64_t>(purses.held(key, check.now));
-        if (held == 0) return;
+    for (CheckedLimit& limit : check.limits) {
+        if (!limit.quota || !limit.quota->lease) continue;
+        const auto held =
+            static_cast<std::int64_t>(purses.held(check.terms.holder(limit), check.now));
+        if (held == 0) continue;
         // The leader's verdict may be older than the lease too.
-        const std::int64_t in_tables = unleased_units(entry, *quota, use, check.now);
-        left = std::min(left.value_or(in_tables), in_tables) + held;
-    };
-    if (check.terms.quota) add(*check.key, *check.state, check.use, check.quota_remaining);
-    if (CheckedAccount* account = check.account; check.terms.account_quota)
-        add(*account->entry, account->state, account->use, account->quota_remaining);
+        const std::int64_t in_tables =
+            unleased_units(check.entry_of(limit), *limit.quota, check.use_of(limit), check.now);
+        const std::int64_t said = limit.standing ? limit.standing->balance : in_tables;
+        limit.standing = QuotaStanding{.balance = std::min(said, in_tables) + held};
+    }
 }
 
 }}  // namespace keyledger::http

@@ -26,36 +26,36 @@ public:
     void give_back();
 
 private:
-    struct Window {
-        KeyId id;
-        RateCell& cell;
-        const RateLimit& limit;
-        RateShares* shares;  // null: this node counts alone
-    };
-    Window own() const;
-    Window burst() const;
-    Window shared() const;
-    bool take_burst();
-    RatePlace take_one(const Window& window, Limit name);
+    RateMeter meter_of(const AppliedLimit& limit) const;
+    // Null if this node counts alone.
+    RateShares* shares_of(const AppliedLimit& limit) const;
+    void read(CheckedLimit& limit);
+    void refuse(const CheckedLimit& full);
 
     Check& check_;
     RateShares* shares_;
-    RatePlace own_, burst_, shared_;
 };
 
-// Pays from this node's lease, if exactly one of the two has a quota and that is leased. False if
-// the leader must decide.
-bool pay_from_lease(QuotaPurses& purses, RateShares* shares, Check& check);
+// Pays for a check without the leader: from one lease or from overdrafts, and from unlimited
+// overage.
+struct LocalPayment {
+    UseBatcher& uses;
+    QuotaPurses& purses;
+    RateShares* shares;
+    std::size_t thread;
+    CheckedLimit* leased = nullptr;       // then no other quota can deny the check
+    const BalanceWatch* watch = nullptr;  // as in Overdrafts::pay
 
-// Whether each quota that applies has an overdraft. There is at least one quota.
-bool has_overdrafts(const Check& check);
+    // False if the leader must decide. If it sets `is_counted`, it has counted the check as `use`.
+    bool pay(Check& check, CountedUse use) const;
 
-// Pays for a check that has them, and counts it as `use` if it is allowed. False if the leader must
-// decide. `watch` is as in Overdrafts::pay.
-bool pay_from_overdrafts(UseBatcher& uses, std::size_t thread, CountedUse use, RateShares* shares,
-                         const BalanceWatch* watch, Check& check);
+private:
+    bool take_leased_units(Check& check) const;
+    Payment take_overdrawn_units(Check& check, const CountedUse& use) const;
+};
 
-// Takes the units that this node has not reported yet from the check's `remaining`.
+// Takes the units that this node has not reported yet from the check's `remaining`. Each named
+// quota then has its `standing`.
 void subtract_overdrawn_units(const Overdrafts& overdrafts, Check& check);
 
 // Makes the check wait for a light edge's leader, unless it has done so or can't.

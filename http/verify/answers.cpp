@@ -4,6 +4,7 @@
 #include "http/verify/derived_lookup.hpp"
 #include "http/verify/key_document.hpp"
 #include "http/verify/limit_headers.hpp"
+#include "http/verify/limit_json.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/text.hpp"
 #include "projections/export/value_json.hpp"
@@ -22,30 +23,37 @@ std::uint64_t epoch_seconds(Timestamp time) {
         std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count());
 }
 
-// Of a number that is most often the same as before.
-class SameDigits {
-public:
-    std::string_view of(std::uint64_t number) {
-        if (number != number_) {
-            number_ = number;
-            digits_ = Digits(number);
-        }
-        return digits_;
-    }
+// A rate limit's JSON around its `remaining`. Keys share a few limits.
+struct RateText {
+    RateLimit rate{};
+    Timestamp end{};
+    std::string before, after;
 
-private:
-    std::uint64_t number_ = 0;
-    Digits digits_{0};
+    [[gnu::noinline]] void format(const RateLimit& limit, Timestamp until) {
+        rate = limit;
+        end = until;
+        before.clear();
+        after.clear();
+        append_all(before, R"({"limit":)", Digits(rate.limit), R"(,"remaining":)");
+        append_all(after, R"(,"reset":)", Digits(epoch_seconds(end)), "}");
+    }
 };
 
-void append_rate(std::string& out, const RateLimit* rate, std::uint32_t left, Timestamp now) {
-    if (!rate) {
-        out += "null";
+void append_rate(std::string& out, const Check& check, Limit which) {
+    const CheckedLimit* shown = check.shown(which);
+    if (!shown) {
+        out += "null"sv;
         return;
     }
-    thread_local SameDigits limit, reset;
-    append_all(out, R"({"limit":)", limit.of(rate->limit), R"(,"remaining":)", Digits(left),
-               R"(,"reset":)", reset.of(epoch_seconds(window_end(now, rate->window))), "}");
+    thread_local std::array<RateText, 61> texts;
+    const RateLimit& rate = *shown->rate;
+    const Timestamp end = window_end(check.now, rate.window);
+    RateText& text =
+        texts[(rate.limit + static_cast<std::size_t>(rate.window.count())) % texts.size()];
+    if (text.end != end || text.rate != rate) text.format(rate, end);
+    out += text.before;
+    out += std::string_view(Digits(shown->place.left));
+    out += text.after;
 }
 
 // A quota's JSON around its `remaining`. Customers share a few plans and billing days.
@@ -71,14 +79,16 @@ struct QuotaText {
     }
 };
 
-// `left` is what this check left, although others may have spent more since.
-void append_quota(std::string& body, const QuotaLimit* quota, const KeyUse& use,
-                  std::optional<std::int64_t> left, Timestamp now) {
-    body += quota ? std::string_view(R"(,"quota":)") : std::string_view(R"(,"quota":null)");
-    if (!quota) return;
-    QuotaBalance balance = quota_balance(*quota, use, now);
-    balance.remaining = left.value_or(balance.remaining);
-    const std::optional<Timestamp> resets_at = quota_resets_at(*quota, use.quota_window, now);
+// It shows what this check left, although others may have spent more since.
+void append_quota(std::string& body, const Check& check, Limit which) {
+    const CheckedLimit* shown = check.shown(which);
+    body += shown ? std::string_view(R"(,"quota":)") : std::string_view(R"(,"quota":null)");
+    if (!shown) return;
+    const QuotaLimit* quota = shown->quota;
+    QuotaBalance balance = quota_balance(*quota, check.use_of(*shown), check.now);
+    if (shown->standing) balance.remaining = shown->standing->balance;
+    const Timestamp end = check.end_of(*shown);
+    const auto resets_at = end == Timestamp::max() ? std::nullopt : std::optional(end);
     if (balance.credits == 0 && balance.remaining >= 0) {
         const QuotaText& text = QuotaText::of(*quota, resets_at);
         return append_all(body, text.before, Digits(static_cast<std::uint64_t>(balance.remaining)),
@@ -94,11 +104,11 @@ void append_checked_customer(std::string& body, const Check& check,
                              KeyReader reader = KeyReader::administrator) {
     if (!check.account || !check.account->state.is_customer()) return;
     const KeySettings& customer = check.account->state.settings;
-    body += R"(,"customer":{"owner":)";
+    body += R"(,"customer":{"owner":)"sv;
     JsonWriter writer(body);
     write_text_or_null(writer, customer.owner);
     if (customer.plan.empty())
-        body += R"(,"plan":null)";
+        body += R"(,"plan":null)"sv;
     else
         append_all(body, R"(,"plan":")", customer.plan, "\"");
     const std::string_view metadata = customer.metadata;
@@ -116,16 +126,17 @@ std::string_view plan_for_gateway(const Check& check) {
 
 // The key's quota, then its account's limits and its customer.
 void append_quota_and_account(std::string& body, const Check& check) {
-    append_quota(body, check.terms.quota, check.use, check.quota_remaining, check.now);
+    append_quota(body, check, Limit::quota);
     if (!check.account) return;
     const CheckedAccount& account = *check.account;
-    body += R"(,"account":{"id":")";
+    body += R"(,"account":{"id":")"sv;
     append_text(body, account.state.id);
-    body += R"(","rateLimit":)";
-    append_rate(body, check.terms.account_rate, account.rate_remaining, check.now);
-    append_quota(body, check.terms.account_quota, account.use, account.quota_remaining, check.now);
+    body += R"(","rateLimit":)"sv;
+    append_rate(body, check, Limit::account_rate);
+    append_quota(body, check, Limit::account_quota);
     body += '}';
     append_checked_customer(body, check);
+    append_named_limits(body, check);
 }
 
 // Adds a member to the object that `body` ends with.
@@ -146,7 +157,7 @@ std::vector<std::string_view> scopes_lacking(const Check& check) {
 // is. Ids, slugs, names and scopes are of letters that JSON never escapes; an owner is any text.
 void append_valid(std::string& body, const Check& check) {
     const KeyState& key = *check.state;
-    body += R"({"valid":true,"code":"valid","keyId":")";
+    body += R"({"valid":true,"code":"valid","keyId":")"sv;
     append_text(body, key.id);
     append_all(body, R"(","workspace":")", key.workspace, R"(","environment":")", key.environment,
                R"(","owner":)");
@@ -154,21 +165,22 @@ void append_valid(std::string& body, const Check& check) {
     write_text_or_null(writer, key.settings.owner);
     std::string_view before = R"(,"scopes":[")";
     for (const std::string& scope : key.scopes) {
-        append_all(body, before, scope);
+        body.append(before).append(scope);
         before = R"(",")";
     }
     const std::string_view metadata = key.settings.metadata;
     if (key.scopes.empty())
-        body += R"(,"scopes":[)";
+        body += R"(,"scopes":[)"sv;
     else
         body += '"';
     append_all(body, R"(],"metadata":)", metadata.empty() ? "null" : metadata, R"(,"rateLimit":)");
-    append_rate(body, check.rate, check.rate_remaining, check.now);
-    if (!check.terms.quota && !check.account) {
-        body += R"(,"quota":null})";
+    append_rate(body, check, Limit::rate);
+    if (!check.has_quota && !check.account && check.meters.empty() && !check.skips_rate) {
+        body += R"(,"quota":null})"sv;
         return;
     }
     append_quota_and_account(body, check);
+    append_counted_meters(body, check);
     body += '}';
 }
 
@@ -210,9 +222,11 @@ void answer_verify(Exchange& exchange, const Check& check) {
         writer.end_array();
     }
     if (check.outcome == Outcome::rate_limited || check.outcome == Outcome::quota_exceeded) {
-        append_all(response.body, R"(,"exceeded":")", to_text(exceeded_limit(check)),
-                   R"(","rateLimit":)");
-        append_rate(response.body, check.rate, check.rate_remaining, check.now);
+        append_all(
+            response.body, R"(,"exceeded":")",
+            check.exceeded == Limit::named ? check.exceeded_name : to_text(exceeded_limit(check)),
+            R"(","rateLimit":)");
+        append_rate(response.body, check, Limit::rate);
         append_quota_and_account(response.body, check);
     }
     writer.end_object();
@@ -263,15 +277,15 @@ void answer_me(Exchange& exchange, const Check& check, const Tables& tables) {
     }
     // Units that this node has leased are still the client's to spend.
     KeyUse use = check.use;
-    if (check.quota_remaining) {
+    const CheckedLimit* own = check.shown(Limit::quota);
+    if (own && own->standing) {
         const std::int64_t held =
-            *check.quota_remaining - quota_remaining(*check.terms.quota, use, check.now);
+            own->standing->balance - quota_remaining(*own->quota, use, check.now);
         if (held >= 0) {
             use.quota_spent -= std::min(static_cast<std::uint64_t>(held), use.quota_spent);
         } else {  // it has allowed them from an overdraft
-            const QuotaLimit& quota = *check.terms.quota;
-            const Timestamp end =
-                quota_resets_at(quota, use.quota_window, check.now).value_or(Timestamp::max());
+            const QuotaLimit& quota = *own->quota;
+            const Timestamp end = check.end_of(*own);
             enter_window(use, window_number(quota, check.now, end.time_since_epoch().count()));
             take_units(use, quota, static_cast<std::uint64_t>(-held));
         }
@@ -279,7 +293,7 @@ void answer_me(Exchange& exchange, const Check& check, const Tables& tables) {
     // Derived tokens go to the customer's own users, who needn't learn about the customer.
     KeyState shown = *check.state;
     if (check.derived) shown.settings.owner = shown.settings.metadata = "";
-    if (!check.terms.quota) {
+    if (!own) {
         shown.settings.quota.reset();
         shown.plan.quota.reset();
     }
@@ -291,6 +305,7 @@ void answer_me(Exchange& exchange, const Check& check, const Tables& tables) {
     } else {
         body.pop_back();
         append_checked_customer(body, check, KeyReader::holder);
+        append_named_limits(body, check);
         body += '}';
     }
     append_header(exchange.response.headers, "Cache-Control", "no-store");

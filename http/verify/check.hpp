@@ -5,12 +5,15 @@
 #include "ledger/base/time.hpp"
 #include "ledger/rules/judge.hpp"
 #include "ledger/rules/key_terms.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/values/outcome.hpp"
 #include "projections/tables/tables.hpp"
+#include "replication/edges/rate_shares.hpp"
 
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string_view>
 
 namespace keyledger { inline namespace http {
@@ -29,19 +32,28 @@ enum class Freshness : std::uint8_t {
     tolerated  // stale, in a workspace that prefers an old answer to none
 };
 
-// The account of a check's key, and its limits right after the check was counted.
+// The account of a check's key.
 struct CheckedAccount {
     const KeyEntry* entry = nullptr;
     KeyState state;
     KeyUse use;
-    std::uint32_t rate_remaining = 0;
-    std::optional<std::int64_t> quota_remaining;
+};
+
+// A limit of a check, right after the check was counted.
+struct CheckedLimit : AppliedLimit {
+    explicit CheckedLimit(const AppliedLimit& limit) : AppliedLimit(limit) {}
+
+    RatePlace place;  // of a rate, with what is left in its window
+    // Of a quota, if the leader, a lease or an overdraft knows better than the tables.
+    std::optional<QuotaStanding> standing;  // of an unnamed one, only `balance` is sure to be set
+    mutable Timestamp end{};                // ask Check::end_of()
 };
 
 // What an earlier, allowed check of the same request has paid.
 struct EarlierPayment {
     KeyId key;
     std::uint64_t units = 0;
+    std::span<const MeterAmount> meters{};  // sorted
 };
 
 // The input of a check, which CheckReader fills in. The views are into the Exchange, or into
@@ -58,6 +70,8 @@ struct CheckRequest {
     bool needs_current = false;    // never judged by a stale node, whatever the workspace says
     bool wants_answer = false;     // verify also returns the response for the client
     bool wants_receipt = false;    // with which the caller can take the check back
+    bool counts_scopes = false;    // on their meters: signing in or deriving a token uses no scope
+    std::span<const MeterAmount> meters;  // sorted
     std::optional<EarlierPayment> paid;
     // The client's own request, if that is what came. Few keys need its origin, so it is read late.
     const Request* client = nullptr;
@@ -101,19 +115,54 @@ struct Check {
     KeyUse use;
     CheckedAccount* account = nullptr;  // in a buffer of this thread, like `state`
     // Set for a derived token. `state` is then narrowed by it, and `digest` is the key's.
-    const CheckedToken* derived = nullptr;
+    CheckedToken* derived = nullptr;
 
     KeyTerms terms;
 
-    // Its limits, right after this check was counted.
-    const RateLimit* rate = nullptr;  // `terms.rate`, or `terms.burst` if that has less room
-    std::uint32_t rate_remaining = 0;
-    Limit exceeded = Limit::none;  // the one that denied it: ask exceeded_limit()
-    bool draws_bursts = false;     // a light edge's leader hands out places for `terms.burst`
-    bool lacks_places = false;     // denied only because a light edge couldn't draw more
-    std::optional<std::int64_t> quota_remaining;
+    // These two are in buffers of this thread, like `state`.
+    std::span<const MeterAmount> meters;  // with those of its scopes, less what was paid
+    std::span<CheckedLimit> limits;       // as KeyTerms::each_limit() visits them
+    std::string_view exceeded_name;       // if `exceeded` is Limit::named
+    Limit exceeded = Limit::none;         // the one that denied it: ask exceeded_limit()
+    bool has_quota = false, has_named_limit = false;
+    bool has_bad_meters = false;  // unknown or too many, so nothing was decided
+    bool doubts_meters = false;   // it needs a commit, but its node may have missed a change
+    bool draws_bursts = false;    // a light edge's leader hands out places for a burst limit
+    bool lacks_places = false;    // denied only because a light edge couldn't draw more
     bool lacks_balances = false;  // a light edge has not asked what is left of the quotas
+
+    // Sets `meters` and `has_bad_meters`, once the key is known.
+    void list_meters();
+    // Sets `limits` from the terms and the meters.
+    void list_limits();
+    // For Demand::paid_meters.
+    std::uint32_t fully_paid_meters() const;
+    void deny(const AppliedLimit& limit);
+
+    // Null if it has none. Of the key's two rate limits, answers show the one with less room. If
+    // both are used up, the client must wait for the longer window, which is the first.
+    const CheckedLimit* shown(Limit which) const {
+        const CheckedLimit* found = nullptr;
+        for (const CheckedLimit& limit : limits)
+            if (limit.which == which && (!found || limit.place.left < found->place.left))
+                found = &limit;
+        return found;
+    }
+    const KeyEntry& entry_of(const AppliedLimit& limit) const {
+        return limit.is_shared ? *account->entry : *key;
+    }
+    const KeyUse& use_of(const AppliedLimit& limit) const {
+        return limit.is_shared ? account->use : use;
+    }
+    // When its window ends; Timestamp::max() if it never does.
+    Timestamp end_of(const CheckedLimit& limit) const;
+    std::span<const MeterAmount> paid_meters() const {
+        return skips_rate ? asked.paid->meters : std::span<const MeterAmount>();
+    }
 };
+
+// Sorts them, and returns false if a meter is there twice or has a name that no workspace can give.
+bool sort_asked_meters(std::span<MeterAmount> meters);
 
 // `Check::exceeded` is set only where there was a choice, and never by a leader of an older
 // version.

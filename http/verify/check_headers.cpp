@@ -4,6 +4,7 @@
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/limits.hpp"
 
+#include <array>
 #include <charconv>
 #include <optional>
 #include <utility>
@@ -11,16 +12,35 @@
 namespace keyledger { inline namespace http {
 namespace {
 
-// A key's ID, a space, and a number of units.
+constexpr std::size_t paid_meters_max = 32;
+
+// Takes a number from the start of the text.
+bool take_paid_units(std::string_view& text, std::uint64_t& units) {
+    const auto [end, error] = std::from_chars(text.begin(), text.end(), units);
+    text = {end, text.end()};
+    return error == std::errc() && units <= cost_max;
+}
+
+// A key's ID, a number of units, and any number of `meter=units`, with one space between them.
 std::optional<EarlierPayment> parse_paid_units(std::string_view text) {
     const std::size_t space = text.find(' ');
     if (space == std::string_view::npos) return {};
     const std::optional<KeyId> key = parse_key_id(text.substr(0, space));
+    text.remove_prefix(space + 1);
     std::uint64_t units = 0;
-    const char* const last = text.data() + text.size();
-    const auto [end, error] = std::from_chars(text.data() + space + 1, last, units);
-    if (!key || error != std::errc() || end != last || units > cost_max) return {};
-    return EarlierPayment{*key, units};
+    if (!key || !take_paid_units(text, units)) return {};
+    thread_local std::array<MeterAmount, paid_meters_max> meters;
+    std::size_t count = 0;
+    for (; !text.empty(); ++count) {
+        const std::size_t equals = text.find('=');
+        if (text[0] != ' ' || equals == std::string_view::npos || count == meters.size()) return {};
+        meters[count].meter = text.substr(1, equals - 1);
+        text.remove_prefix(equals + 1);
+        if (!take_paid_units(text, meters[count].units)) return {};
+    }
+    const std::span paid(meters.data(), count);
+    if (!sort_asked_meters(paid)) return {};
+    return EarlierPayment{*key, units, paid};
 }
 
 }  // namespace

@@ -127,6 +127,7 @@ void answer_refused_batch(Exchange& exchange) {
 // False if it can't be read, or may not be asked by this caller: that is answered.
 bool CheckReader::read(DataRoute route, std::string_view rest, const Admitted& caller,
                        Exchange& exchange, CheckRequest& out) const {
+    out.counts_scopes = true;
     bool is_read = true;
     switch (route) {
         case DataRoute::verify:

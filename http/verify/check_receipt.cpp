@@ -3,6 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/fields.hpp"
 #include "ledger/base/sha256.hpp"
+#include "ledger/values/meter_codec.hpp"
 
 #include <openssl/crypto.h>
 
@@ -13,7 +14,7 @@ namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::uint64_t receipt_version = 1;
-constexpr std::size_t receipt_tag_bytes = 16, receipt_characters_max = 200;
+constexpr std::size_t receipt_tag_bytes = 16, receipt_characters_max = 720;
 
 struct DatedReceipt {
     std::uint32_t day = 0;  // of its key
@@ -25,7 +26,11 @@ void fields(auto& io, MaybeConst<DatedReceipt> auto& dated) {
     io.constant(receipt_version);
     io(dated.day, receipt.time, receipt.key, receipt.cost, receipt.group);
     io.require(receipt.cost <= cost_max);
-    if (const auto [is_keyed] = io.flags(receipt.keyed.has_value()); is_keyed) {
+    const auto [is_keyed, has_meters, is_further] =
+        io.flags(receipt.keyed.has_value(), !receipt.meters.empty(), receipt.is_further);
+    io.derive(receipt.is_further, is_further);
+    if (has_meters) io(receipt.meters);
+    if (is_keyed) {
         auto& keyed = io.present(receipt.keyed);
         io(keyed.slot, keyed.seq);
     } else {
@@ -100,7 +105,7 @@ std::string ReceiptKey::tag_of(std::string_view content, const KeyId& caller) co
 
 std::string ReceiptKey::seal(CheckReceipt receipt, const KeyId& caller) const {
     receipt.group = group_;
-    std::string bytes = encode_fields(DatedReceipt{day_, receipt});
+    std::string bytes = encode_fields(DatedReceipt{day_, std::move(receipt)});
     bytes += tag_of(bytes, caller);
     return to_base64url(bytes);
 }

@@ -22,6 +22,8 @@ struct CheckReceipt {
     std::optional<KeyedCheck> keyed{};
     std::array<std::uint8_t, 16> nonce{};
     std::optional<EdgeGroupId> group{};  // of the light edge that sealed it; `seal` sets this
+    MeterAmounts meters{};
+    bool is_further = false;  // as in ShownCheck
     friend bool operator==(const CheckReceipt&, const CheckReceipt&) = default;
 };
 

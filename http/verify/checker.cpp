@@ -36,6 +36,21 @@ std::string_view joined(std::span<const std::string_view> scopes, std::string& b
     return buffer;
 }
 
+// Null if the row needs none. `cost` is the row's.
+[[gnu::noinline]] const RowMeters* meters_for_row(const Check& check, bool spent,
+                                                  std::uint64_t cost) {
+    thread_local RowMeters buffer;
+    RowMeters& row = buffer;
+    row.exceeded.clear();
+    if (spent) {
+        check.terms.record({check.cost, check.meters}, cost, row);
+    } else {
+        row.uses.clear();
+        row.exceeded = check.exceeded_name;
+    }
+    return row.uses.empty() && row.exceeded.empty() ? nullptr : &row;
+}
+
 // For the ledger's events, which are written later. Its views last until this thread's next call.
 [[gnu::always_inline]] inline CountedUse counted_use(const Check& check, bool spent) {
     thread_local std::string scopes;
@@ -49,6 +64,8 @@ std::string_view joined(std::span<const std::string_view> scopes, std::string& b
         terms = std::max({terms, account->state.seq, account->state.plan.seq});
     if (check.derived && check.derived->is_marked) [[unlikely]]
         terms |= derived_terms;
+    const std::uint64_t cost = spent ? check.terms.cost_of(check.cost) : 0;
+    const bool has_meters = check.has_named_limit || !check.meters.empty();
     return {.key = check.key,
             .secret_version = check.secret->version,
             .outcome = check.outcome,
@@ -56,16 +73,33 @@ std::string_view joined(std::span<const std::string_view> scopes, std::string& b
             .resource = resource,
             .address = address ? &*address : nullptr,
             .spends = spent && !check.skips_rate,
-            .cost = spent ? check.terms.cost_of(check.cost) : 0,
+            .cost = cost,
             .time = check.now,
-            .terms = terms};
+            .terms = terms,
+            .meters = has_meters ? meters_for_row(check, spent, cost) : nullptr};
 }
 
-bool has_exact_quota(const Check& check) {
-    const auto is_exact = [](const QuotaLimit* quota) {
-        return quota && !quota->lease && quota->overdraft == 0;
-    };
-    return is_exact(check.terms.quota) || is_exact(check.terms.account_quota);
+// The rates have been read. A named limit that the leader didn't know is left to the tables.
+void adopt_verdict(Check& check, const UseVerdict& verdict) {
+    check.outcome = verdict.outcome;
+    check.exceeded = verdict.exceeded;
+    check.exceeded_name = verdict.exceeded_name;
+    for (CheckedLimit& limit : check.limits) {
+        if (!limit.named) {
+            if (limit.quota)
+                limit.standing = QuotaStanding{.balance = verdict.remaining(limit.which)};
+            continue;
+        }
+        const auto said = std::ranges::find_if(verdict.limits, [&](const LimitLeft& left) {
+            return left.counter == limit.named->counter && left.name == limit.named->name;
+        });
+        if (said == verdict.limits.end()) continue;
+        if (limit.quota)
+            limit.standing = said->standing;
+        else  // either node may have counted places that the other hasn't heard of
+            limit.place.left = static_cast<std::uint32_t>(
+                std::clamp<std::int64_t>(said->standing.balance, 0, limit.place.left));
+    }
 }
 
 // The caller of a check is judged and counted by `keys:verify`, unless its key names `keys:check`.
@@ -100,6 +134,14 @@ bool needs_verify_scope(const Check& check) {
     complete_question(check);
 }
 
+[[gnu::noinline]] void limit_checked_scopes(Check& check) {
+    CheckedToken* derived = check.derived;
+    if (!derived) return apply_scope_limit(*check.state, *check.workspace);
+    // The token was narrowed before its key's account was known.
+    if (check.state->plan.account_scopes && derived->conflict == Outcome::valid)
+        derived->conflict = narrow_key(*check.state, *check.workspace, *derived->claims);
+}
+
 // The time of the check is known by now.
 [[gnu::always_inline]] inline void resolve_terms(const Tables& tables, Check& check) {
     const KeyState* account = nullptr;
@@ -107,9 +149,11 @@ bool needs_verify_scope(const Check& check) {
         follow_next_plan(tables, check);
         account = &check.account->state;
     }
+    if (may_have_scope_limit(*check.state)) [[unlikely]]
+        limit_checked_scopes(check);
     std::construct_at(&check.terms, *check.state, *check.workspace, account);  // saves a copy
-    check.rate = check.terms.rate;
-    if (check.terms.burst) [[unlikely]]
+    check.list_limits();
+    if (check.limits.size() > 1 && check.limits[1].is_burst) [[unlikely]]
         check.draws_bursts = tables.known_format() >= burst_draws_format;
 }
 
@@ -142,7 +186,8 @@ bool hold_in_trail(const Check& check, RequestTrail& trail) {
     if (check.outcome != Outcome::valid || check.is_counted || trail.holds == HoldUses::never)
         return false;
     if (trail.holds == HoldUses::of_bound_keys && !check.state->settings.resource) return false;
-    const CountedUse use = counted_use(check, true);
+    CountedUse use = counted_use(check, true);
+    use.meters = nullptr;  // they wouldn't last, and an administrator's key counts on none
     trail.held =
         std::make_shared<HeldUse>(HeldUse{use, check.key->id, std::string(use.scope),
                                           std::string(use.resource), check.question->address});
@@ -160,7 +205,10 @@ void Checker::decide(Check& check, std::size_t thread, const ReadLeaseHolder* ho
     check.now = now();
     if (check.asked.paid) [[unlikely]]
         deduct_paid_units(check);
-    if (check.key) resolve_terms(tables_, check);
+    if (check.key) {
+        if (!check.workspace->meters.empty() || !check.asked.meters.empty()) check.list_meters();
+        resolve_terms(tables_, check);
+    }
     if (check.derived) [[unlikely]] {
         check.outcome = judge_narrowed(
             {*check.state, *check.secret, *check.workspace, *check.question, check.now},
@@ -187,6 +235,7 @@ void Checker::decide(Check& check, std::size_t thread, const ReadLeaseHolder* ho
         check.freshness = Freshness::declined;
         return;
     }
+    if (check.has_bad_meters) return;
     const bool is_stale = check.freshness == Freshness::stale;
     if (check.trail) {
         name_in_trail(check, *check.trail);
@@ -194,12 +243,14 @@ void Checker::decide(Check& check, std::size_t thread, const ReadLeaseHolder* ho
     }
 
     const bool spends = check.asked.spends && check.outcome == Outcome::valid;
-    if (spends && (check.terms.has_quota() || check.asked.durable)) {
+    if (spends && (check.has_quota || check.asked.durable)) {
         // The leader judges only the key, so this node must vouch for a derived token.
         if (is_stale && check.derived) return;
         // A commit needs no read lease.
         check.needs_commit = is_stale || !pay_here(check, thread);
         if (check.needs_commit) {
+            check.doubts_meters =
+                check.freshness != Freshness::current && check.asked.counts_scopes;
             check.freshness = Freshness::current;
             return;
         }
@@ -260,7 +311,6 @@ void Checker::look_up(Check& check) const {
     check.key = key;
     check.state = &state;
     check.workspace = &key->workspace.state.load()->document;
-    if (state.settings.resource) apply_scope_limit(state, *check.workspace);
     complete_check(tables_, check);
 }
 
@@ -276,7 +326,7 @@ bool Checker::tolerates_stale(const Check& check) const {
 // For a check that takes nothing. A light edge sees no uses, so it asks what is left of a quota.
 void Checker::read_limits(Check& check) const {
     CheckRates(check, shares_).read();
-    if (!check.terms.has_quota()) return;
+    if (!check.has_quota) return;
     add_held_units(purses_, check);
     subtract_overdrawn_units(uses_.overdrafts(), check);
     check.lacks_balances = upstream_ && !(check.wait && check.wait->has_balances);
@@ -301,19 +351,20 @@ bool Checker::leader_knows_further_checks() const {
 // False if the leader must decide.
 bool Checker::pay_here(Check& check, std::size_t thread) const {
     if (check.asked.durable) return false;
-    // The request has paid, so an empty quota can't deny it. The leader is asked only for what is
-    // left of an exact one.
-    if (check.skips_rate && check.cost == 0 && !has_exact_quota(check)) [[unlikely]] {
-        CheckRates(check, shares_).read();
-        add_held_units(purses_, check);
-        subtract_overdrawn_units(uses_.overdrafts(), check);
-        return true;
+    LocalPayment payment{uses_, purses_, shares_, thread};
+    std::size_t bounded = 0;
+    for (CheckedLimit& limit : check.limits) {
+        if (!limit.quota || limit.is_unlimited()) continue;
+        // Even if the request has paid, only the leader knows what is left of an exact quota.
+        if (!limit.quota->lease && limit.quota->overdraft == 0) return false;
+        if (limit.is_paid) continue;
+        bounded += 1;
+        if (limit.quota->overdraft == 0) payment.leased = &limit;
     }
-    if (!has_overdrafts(check)) return pay_from_lease(purses_, shares_, check);
-    const bool is_connected =
-        check.freshness == Freshness::current && !(check.wait && check.wait->leader_has_failed);
-    return pay_from_overdrafts(uses_, thread, counted_use(check, true), shares_,
-                               is_connected ? &tables_.balances() : nullptr, check);
+    if (payment.leased && bounded > 1) return false;
+    if (check.freshness == Freshness::current && !(check.wait && check.wait->leader_has_failed))
+        payment.watch = &tables_.balances();
+    return payment.pay(check, counted_use(check, true));
 }
 
 void Checker::count_outcome(Outcome outcome, std::size_t thread) const {
@@ -330,9 +381,11 @@ bool Checker::is_vetoed(Check& check, std::size_t thread) const {
     if (refusal == Outcome::valid) return false;
     CheckRates(check, shares_).take();
     if (check.wait && check.wait->must_wait()) return true;
+    if (check.has_named_limit) subtract_overdrawn_units(uses_.overdrafts(), check);
     CountedUse use = counted_use(check, check.outcome == Outcome::valid);
     if (use.spends) use.outcome = refusal;
     use.cost = 0;
+    use.meters = meters_for_row(check, use.spends, 0);
     uses_.count(thread, use);
     count_outcome(use.outcome, thread);
     return true;
@@ -373,7 +426,12 @@ UseKey Checker::command_for(const Check& check) const {
     command.record_address = uses_.detail() == UsageDetail::each;
     command.derived = check.derived && check.derived->is_marked;
     command.cost = check.cost;
+    command.meters.assign(check.meters.begin(), check.meters.end());
+    command.paid_meters = check.fully_paid_meters();
     command.is_further = check.skips_rate && leader_knows_further_checks();
+    static_assert(meters_format == further_checks_format);
+    if (check.doubts_meters && !command.scopes.empty() && leader_knows_further_checks())
+        command.assumed_meters = meters_of_scopes(check.workspace->meters, command.scopes);
     return command;
 }
 
@@ -387,11 +445,8 @@ void Checker::decide_committed(Check& check, const Digest& digest, const UseVerd
         deduct_paid_units(check);
     if (check.key) resolve_terms(tables_, check);
     if (check.key) {
-        check.outcome = verdict.outcome;
         CheckRates(check, shares_).read();
-        if (check.terms.quota) check.quota_remaining = verdict.quota_remaining;
-        check.exceeded = verdict.exceeded;
-        if (check.account) check.account->quota_remaining = verdict.account_remaining;
+        adopt_verdict(check, verdict);
         add_held_units(purses_, check);
         subtract_overdrawn_units(uses_.overdrafts(), check);
         if (verdict.outcome != Outcome::valid) uses_.count(thread, counted_use(check, false));

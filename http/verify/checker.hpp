@@ -58,7 +58,7 @@ public:
 
     // For a check that needs a commit: the command that decides it. And after the commit, for the
     // same question as a new Check: what the sequencer said, with what the tables say now. A denial
-    // is counted here; a valid use is an event already.
+    // is counted here; a valid use is an event already. The new Check has the command's meters.
     UseKey command_for(const Check& check) const;
     void decide_committed(Check& check, const Digest& digest, const UseVerdict& verdict,
                           std::size_t thread) const;

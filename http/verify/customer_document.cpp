@@ -20,11 +20,14 @@ void write_customer_members(JsonWriter& writer, const KeyState& customer, const 
     write_quota_override(writer.key("quota"), own.quota_override);
     write_rate_limit(writer.key("rateLimit"), own.rate_limit);
     write_settings(writer, own, bit_of(Setting::metadata) | bit_of(Setting::expires_at));
+    constexpr std::uint32_t if_set = bit_of(Setting::named_limits) | bit_of(Setting::overage_caps);
+    write_settings(writer, own, if_set & present_settings(own));
 
     writer.key("limits").begin_object();
     write_rate_limit(writer.key("rateLimit"), customer.rate_limit());
     write_rate_limit(writer.key("keyRateLimit"), customer.plan.key_rate_limit);
     write_quota_state(writer.key("quota"), customer, use, now);
+    write_named_terms(writer, customer, use, now);
     writer.end_object();
 
     writer.key("period").begin_object().field("from", period.from);

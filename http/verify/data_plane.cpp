@@ -70,6 +70,26 @@ void decline_check(DataRoute route, Exchange& exchange) {
     }
 }
 
+[[gnu::noinline]] void answer_bad_meters(const Check& check, Exchange& exchange) {
+    // The workspace may have changed since.
+    if (check.freshness != Freshness::current) return answer_unavailable(exchange, ApiError::stale);
+    for (const auto& [meter, units] : check.asked.meters)
+        if (!find_meter(*check.workspace, meter))
+            return answer_problem(exchange,
+                                  Rejection{Refusal::unknown_meter, "/meters/" + meter, {meter}});
+    const FieldFault fault{
+        "/meters", FieldProblem::too_many_items, {std::to_string(meters_of_check_max)}};
+    answer_problem(exchange, std::span(&fault, 1));
+}
+
+bool has_spent_units(const Check& check) {
+    const auto is_used = [](const MeterAmount& amount) { return amount.units > 0; };
+    const auto has_paid = [](const AppliedLimit& limit) { return limit.quota && limit.units > 0; };
+    return check.outcome == Outcome::valid && !check.terms.is_free &&
+           (check.cost > 0 || std::ranges::any_of(check.meters, is_used) ||
+            std::ranges::any_of(check.limits, has_paid));
+}
+
 // A token without a key leaves no record.
 bool is_durable_denial(const Check& check) {
     return check.asked.durable && check.key && check.outcome != Outcome::valid;
@@ -209,6 +229,7 @@ void DataPlane::answer_check(DataRoute route, std::string_view rest, CheckProgre
         return;
     }
     if (check.freshness == Freshness::declined) return decline_check(route, exchange);
+    if (check.has_bad_meters) return answer_bad_meters(check, exchange);
     if (check.freshness == Freshness::stale) {
         answer_unavailable(exchange, ApiError::stale);
         return;
@@ -236,16 +257,20 @@ bool DataPlane::awaits_receipt_key(DataRoute route, const Exchange& exchange) {
 // A caller without a key gets none, because whoever saw that receipt could use it.
 void DataPlane::add_receipt(const Check& check, const std::optional<KeyedCheck>& keyed,
                             CheckProgress& progress, Exchange& exchange) {
-    if (check.outcome != Outcome::valid || check.terms.cost_of(check.cost) == 0 ||
-        progress.caller.key != CallerKey::shown || check.state->workspace == system_slug)
+    if (!has_spent_units(check) || progress.caller.key != CallerKey::shown ||
+        check.state->workspace == system_slug)
         return;
     const ReceiptKey* key = receipt_keys_.current(check.now);
     if (!key) return;
     CheckReceipt receipt{check.now, check.key->id, check.cost, keyed};
     if (!keyed) receipt.nonce = next_receipt_nonce();
+    for (const MeterAmount& amount : check.meters)
+        if (amount.units > 0) receipt.meters.push_back(amount);
+    // An older leader couldn't read that.
+    receipt.is_further = check.skips_rate && checker_.tables().known_format() >= meters_format;
     std::string& body = exchange.response.body;
     body.pop_back();
-    append_all(body, R"(,"receipt":")", key->seal(receipt, progress.caller.id), R"("})");
+    append_all(body, R"(,"receipt":")", key->seal(std::move(receipt), progress.caller.id), R"("})");
     progress.has_receipt = true;
 }
 
@@ -297,6 +322,7 @@ asio::awaitable<void> DataPlane::answer(DataRoute route, std::string_view rest, 
         if (!use) co_return;
     }
     const Digest digest = use->digest;
+    const MeterAmounts meters = use->meters;  // those of a scope may change meanwhile
     const bool has_fallback = use->has_fallback;
     std::optional<KeyedCheck> keyed;
     if (use->idempotency) keyed = KeyedCheck{.slot = use->idempotency->slot};
@@ -317,9 +343,10 @@ asio::awaitable<void> DataPlane::answer(DataRoute route, std::string_view rest, 
         answer_unavailable(exchange, why ? *why : Unavailable::not_leading);
         co_return;
     }
+    if (receipt->use.is_outdated()) co_return answer_unavailable(exchange, ApiError::stale);
     exchange.seq = std::max(exchange.seq, receipt->seq);
     if (keyed) keyed->seq = receipt->seq;
-    if (answer_committed(route, rest, progress, digest, receipt->use, keyed, exchange))
+    if (answer_committed(route, rest, progress, digest, receipt->use, meters, keyed, exchange))
         progress.charge = std::move(committed.charge);
     if (receipt->replayed) append_header(exchange.response.headers, "Idempotent-Replayed", "true");
     if (progress.awaits_record) co_await record_denial();
@@ -350,11 +377,13 @@ asio::awaitable<void> DataPlane::deliver(Exchange& exchange, CheckProgress& prog
 // Returns whether the check was allowed.
 bool DataPlane::answer_committed(DataRoute route, std::string_view rest, CheckProgress& progress,
                                  const Digest& digest, const UseVerdict& verdict,
-                                 const std::optional<KeyedCheck>& keyed, Exchange& exchange) {
+                                 const MeterAmounts& meters, const std::optional<KeyedCheck>& keyed,
+                                 Exchange& exchange) {
     const ReadGuard reading = checker_.tables().read();
     CheckRequest asked;
     if (!reader_.read(route, rest, progress.caller, exchange, asked)) return false;
     Check check(asked);
+    check.meters = meters;
     checker_.decide_committed(check, digest, verdict, exchange.thread);
     writer_.write_answer(route, exchange, check);
     if (asked.wants_receipt) add_receipt(check, keyed, progress, exchange);

@@ -104,7 +104,8 @@ private:
                       HashSearch& search, LimitWait& limits, Exchange& exchange);
     bool answer_committed(DataRoute route, std::string_view rest, CheckProgress& progress,
                           const Digest& digest, const UseVerdict& verdict,
-                          const std::optional<KeyedCheck>& keyed, Exchange& exchange);
+                          const MeterAmounts& meters, const std::optional<KeyedCheck>& keyed,
+                          Exchange& exchange);
     bool awaits_receipt_key(DataRoute route, const Exchange& exchange);
     void add_receipt(const Check& check, const std::optional<KeyedCheck>& keyed,
                      CheckProgress& progress, Exchange& exchange);

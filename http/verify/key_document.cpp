@@ -1,6 +1,7 @@
 #include "http/verify/key_document.hpp"
 
 #include "ledger/rules/key_scopes.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
 #include "ledger/values/old_hash.hpp"
 #include "ledger/values/roles.hpp"
@@ -39,6 +40,29 @@ void write_secrets(JsonWriter& writer, const KeyState& key, const SecretTimes& t
     writer.end_array();
 }
 
+MeterAmounts credits_by_meter(const KeyUse& use) {
+    MeterAmounts credits;
+    for (const MeterBalance& balance : use.meters.all())
+        if (balance.credits > 0) credits.push_back({balance.meter, balance.credits});
+    return credits;
+}
+
+void write_limit_in_force(JsonWriter& writer, const NamedLimit& limit, const KeyUse& use,
+                          Timestamp now) {
+    write_limit_members(writer.begin_object(), limit,
+                        all_limit_parts & ~static_cast<unsigned>(LimitPart::overage));
+    if (limit.is_main && limit.overage > 0)
+        write_overage(writer.key("overage"), limit.overage_in_force);
+    if (limit.is_quota()) {
+        const QuotaStanding standing = standing_of(limit, use, now);
+        writer.field("used", standing.used).field("remaining", standing.remaining(limit));
+        writer.field("credits", standing.credits)
+            .field("overageUsed", standing.overage_used(limit));
+        writer.field("resetsAt", quota_resets_at(limit.allowance, standing.window, now));
+    }
+    writer.end_object();
+}
+
 void write_limits(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now,
                   KeyReader reader) {
     const KeySettings& own = key.settings;
@@ -48,7 +72,8 @@ void write_limits(JsonWriter& writer, const KeyState& key, const KeyUse& use, Ti
         writer.field("quota", nullptr);
     else
         write_quota_state(writer.key("quota"), key, use, now);
-    if (own.plan.empty() && !own.quota_override) return;
+    const bool has_meters = !own.named_limits.empty() || !credits_by_meter(use).empty();
+    if (own.plan.empty() && !own.quota_override && !has_meters) return;
     const auto source = [](const auto& of_key, const auto& of_plan) {
         return of_key ? "key" : of_plan ? "plan" : "";
     };
@@ -60,6 +85,7 @@ void write_limits(JsonWriter& writer, const KeyState& key, const KeyUse& use, Ti
     write_text_or_null(writer.key("quotaFrom"), source(has_own_quota, key.plan.quota));
     if (const auto& each = key.plan.key_rate_limit)
         write_rate_limit(writer.key("keyRateLimit"), each);
+    write_named_terms(writer, key, use, now);
     writer.field("planRevision", key.plan.revision).end_object();
 }
 
@@ -130,11 +156,21 @@ void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, const QuotaB
     writer.end_object();
 }
 
+void write_named_terms(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now) {
+    if (!key.named_limits().empty()) {
+        writer.key("namedLimits").begin_object();
+        for (const NamedLimit& limit : key.named_limits())
+            write_limit_in_force(writer.key(limit.name), limit, use, now);
+        writer.end_object();
+    }
+    if (const MeterAmounts credits = credits_by_meter(use); !credits.empty())
+        write_meter_amounts(writer.key("meterCredits"), credits);
+    if (key.plan.scopes) write_texts(writer.key("scopes"), *key.plan.scopes.get());
+}
+
 void write_scope_limit(JsonWriter& writer, const KeyState& key,
                        const WorkspaceDocument& workspace) {
-    const auto* limit = scope_limit(workspace, key.settings.resource);
-    const auto is_allowed = [&](const std::string& scope) { return covers(*limit, scope); };
-    if (limit && !std::ranges::all_of(granted_scopes(key, workspace), is_allowed))
+    if (exceeds_scope_limits(key, workspace))
         write_texts(writer.key("limitedTo"), scopes_in_force(key, workspace));
 }
 

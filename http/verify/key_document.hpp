@@ -28,6 +28,9 @@ void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& us
                        const SecretTimes& secrets = {},
                        KeyReader reader = KeyReader::administrator);
 
+// Adds those of `namedLimits`, `meterCredits` and the plan's `scopes` that are in force.
+void write_named_terms(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now);
+
 // Adds `limitedTo`, if the workspace's `resourceScopes` take anything from the key.
 void write_scope_limit(JsonWriter& writer, const KeyState& key, const WorkspaceDocument& workspace);
 

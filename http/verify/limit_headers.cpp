@@ -9,94 +9,116 @@
 #include <chrono>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace keyledger { inline namespace http {
 namespace {
 
 // Integers of structured fields have at most 15 digits (RFC 9651, section 3.3.1).
 constexpr std::uint64_t header_integer_max = 999'999'999'999'999;
+// So many take up to 1.2 kB. nginx fails a request if the check's headers exceed 4 kB.
+constexpr std::size_t header_items_max = 8;
 
 std::uint64_t whole_seconds(Duration time) {
     const auto seconds = std::chrono::ceil<std::chrono::seconds>(time).count();
     return static_cast<std::uint64_t>(std::max<std::int64_t>(seconds, 1));
 }
 
+constexpr Timestamp never_allowed = Timestamp::max();
+
+bool is_exceeded(const Check& check, const CheckedLimit& limit) {
+    return limit.which == exceeded_limit(check) &&
+           (!limit.named || limit.named->name == check.exceeded_name);
+}
+
+// Whether the client can be told of it, and may have to wait for it.
+bool is_binding(const Check& check, const CheckedLimit& limit) {
+    if (limit.named) return !limit.is_unlimited();
+    return limit.which != Limit::rate || &limit == check.shown(Limit::rate);
+}
+
+std::int64_t room_in_tables(const Check& check, const CheckedLimit& limit) {
+    const KeyUse& use = check.use_of(limit);
+    return limit.named ? standing_of(*limit.named, use, check.now).room(*limit.named)
+                       : quota_remaining(*limit.quota, use, check.now);
+}
+
+std::int64_t room_after(const Check& check, const CheckedLimit& limit) {
+    if (limit.rate) return limit.place.left;
+    return limit.standing ? limit.standing->room(limit.overage()) : room_in_tables(check, limit);
+}
+
+std::uint64_t size_with_overage(const AppliedLimit& limit) {
+    if (limit.rate) return limit.rate->limit;
+    return limit.quota->limit + (limit.named ? limit.named->overage_in_force : 0);
+}
+
 struct LimitState {
-    Limit name = Limit::none;
-    std::uint64_t limit = 0;
-    std::uint64_t remaining = 0;
-    std::optional<Duration> window;  // if its length is fixed
-    std::optional<Timestamp> end;    // without one it never refills
+    std::string_view name;
+    std::uint64_t limit = 0, remaining = 0;
+    Duration window{};  // 0 unless its length is fixed
+    Timestamp end{};
+    const CheckedLimit* checked = nullptr;
 };
 
-LimitState rate_of(Limit name, const RateLimit& rate, std::uint32_t left, Timestamp now) {
-    return {name, rate.limit, left, rate.window, window_end(now, rate.window)};
+LimitState header_state(const Check& check, const CheckedLimit& limit) {
+    const auto room =
+        static_cast<std::uint64_t>(std::max<std::int64_t>(room_after(check, limit), 0));
+    return {.name = limit.name(),
+            .limit = std::min(size_with_overage(limit), header_integer_max),
+            .remaining = std::min(room, header_integer_max),
+            .window = limit.rate ? limit.rate->window : limit.quota->window.value_or(Duration{}),
+            .end = check.end_of(limit),
+            .checked = &limit};
 }
 
-LimitState quota_of(Limit name, const QuotaLimit& quota, const KeyUse& use,
-                    std::optional<std::int64_t> left, Timestamp now) {
-    const auto remaining = static_cast<std::uint64_t>(
-        std::max<std::int64_t>(left.value_or(quota_remaining(quota, use, now)), 0));
-    return {.name = name,
-            .limit = std::min(quota.limit, header_integer_max),
-            .remaining = std::min(remaining, header_integer_max),
-            .window = quota.window,
-            .end = quota_resets_at(quota, use.quota_window, now)};
+// Drops the named limits that have room for the most such checks.
+[[gnu::noinline]] void keep_tightest(std::vector<LimitState>& states, const Check& check) {
+    const auto slack = [&check](const LimitState& state) -> std::uint64_t {
+        if (!state.checked->named || is_exceeded(check, *state.checked)) return 0;
+        return 1 + state.remaining / std::max<std::uint64_t>(state.checked->units, 1);
+    };
+    std::ranges::stable_sort(states, {}, slack);
+    states.resize(header_items_max);
+    std::ranges::sort(states, {}, &LimitState::checked);
 }
 
-// The limits that apply to a check, in the order of Limit.
-class AppliedLimits {
-public:
-    explicit AppliedLimits(const Check& check) {
-        const Timestamp now = check.now;
-        if (check.rate) add(rate_of(Limit::rate, *check.rate, check.rate_remaining, now));
-        if (const QuotaLimit* quota = check.terms.quota; quota && !check.lacks_balances)
-            add(quota_of(Limit::quota, *quota, check.use, check.quota_remaining, now));
-        const CheckedAccount* account = check.account;
-        if (!account) return;
-        if (const RateLimit* rate = check.terms.account_rate)
-            add(rate_of(Limit::account_rate, *rate, account->rate_remaining, now));
-        if (const QuotaLimit* quota = check.terms.account_quota; quota && !check.lacks_balances)
-            add(quota_of(Limit::account_quota, *quota, account->use, account->quota_remaining,
-                         now));
-    }
-
-    const LimitState* begin() const { return limits_.data(); }
-    const LimitState* end() const { return limits_.data() + size_; }
-    const LimitState* find(Limit name) const {
-        const LimitState* found = std::ranges::find(*this, name, &LimitState::name);
-        return found == end() ? nullptr : found;
-    }
-
-private:
-    void add(const LimitState& limit) { limits_.at(size_++) = limit; }
-
-    std::array<LimitState, 4> limits_;
-    std::size_t size_ = 0;
-};
-
-// The rate limit that will deny a check first.
-Limit tighter_rate(const Check& check) {
-    const bool is_shared = check.terms.account_rate &&
-                           (!check.rate || check.account->rate_remaining < check.rate_remaining);
-    return is_shared ? Limit::account_rate : Limit::rate;
+// Customers share a few plans.
+std::string_view policy_item(const LimitState& state) {
+    struct Item {
+        std::string name, text;
+        std::uint64_t limit = 0;
+        Duration window{};
+    };
+    thread_local std::array<Item, 251> items;
+    const std::uint64_t hash = state.limit + static_cast<std::uint64_t>(state.window.count()) +
+                               31 * state.name.size() + static_cast<std::uint8_t>(state.name[0]);
+    Item& item = items[hash % items.size()];
+    if (item.limit == state.limit && item.window == state.window && item.name == state.name)
+        return item.text;
+    item.name = state.name;
+    item.limit = state.limit;
+    item.window = state.window;
+    item.text.clear();
+    append_all(item.text, "\"", state.name, "\";q=", Digits(state.limit));
+    if (state.window > Duration{})
+        append_all(item.text, ";w=", Digits(whole_seconds(state.window)));
+    return item.text;
 }
 
-void append_policy(std::string& out, const LimitState& state) {
-    append_all(out, "\"", to_text(state.name), "\";q=", Digits(state.limit));
-    if (state.window) append_all(out, ";w=", Digits(whole_seconds(*state.window)));
-}
-
-void append_state(std::string& out, const LimitState& state, Timestamp now) {
-    append_all(out, "\"", to_text(state.name), "\";r=", Digits(state.remaining));
-    if (state.end) append_all(out, ";t=", Digits(whole_seconds(*state.end - now)));
+void append_state(std::string& out, std::string_view before, const LimitState& state,
+                  Timestamp now) {
+    const Digits left(state.remaining);
+    if (state.end == never_allowed) return append_all(out, before, "\"", state.name, "\";r=", left);
+    append_all(out, before, "\"", state.name, "\";r=", left,
+               ";t=", Digits(whole_seconds(state.end - now)));
 }
 
 void append_single(std::string& out, const LimitState& state) {
     append_all(out, "X-RateLimit-Limit: ", Digits(state.limit),
                "\r\nX-RateLimit-Remaining: ", Digits(state.remaining), "\r\n");
-    if (!state.end) return;
-    const auto end = std::chrono::floor<std::chrono::seconds>(*state.end);
+    if (state.end == never_allowed) return;
+    const auto end = std::chrono::floor<std::chrono::seconds>(state.end);
     const auto epoch_seconds = static_cast<std::uint64_t>(end.time_since_epoch().count());
     append_all(out, "X-RateLimit-Reset: ", Digits(epoch_seconds), "\r\n");
 }
@@ -137,69 +159,75 @@ void append_rate_alone(std::string& out, const RateLimit& rate, std::uint32_t le
 
 // Longer than the leader's verdict can be under way.
 constexpr Duration verdict_age_max = std::chrono::seconds(10);
-constexpr Timestamp never_allowed = Timestamp::max();
 
-// When the rate limit has room for the check.
-Timestamp rate_allows_at(const Check& check, Limit name, const RateLimit& rate,
-                         std::uint32_t left) {
-    if (left > 0 && name != exceeded_limit(check)) return check.now;
-    if (check.lacks_places && name == exceeded_limit(check)) return check.now;
-    return rate.limit > 0 ? window_end(check.now, rate.window) : never_allowed;
+// When the rate limit has room for the check. A request that is repeated has paid nothing.
+Timestamp rate_allows_at(const Check& check, const CheckedLimit& limit) {
+    const std::uint64_t weight = limit.is_paid ? 1 : limit.units;
+    if (weight > limit.rate->limit) return never_allowed;
+    if (is_exceeded(check, limit) ? check.lacks_places : limit.place.left >= weight)
+        return check.now;
+    return check.end_of(limit);
 }
 
-// When the quota has units for the check. `left` is what the leader or this node's lease had.
-Timestamp quota_allows_at(const Check& check, const QuotaLimit& quota, const KeyUse& use,
-                          std::optional<std::int64_t> left) {
-    const auto cost = static_cast<std::int64_t>(check.cost);
-    const std::int64_t in_tables = quota_remaining(quota, use, check.now);
-    if (left.value_or(in_tables) >= cost) return check.now;
-    if (next_window_balance(quota, use).remaining < cost) return never_allowed;
+// When the quota has units for the check.
+Timestamp quota_allows_at(const Check& check, const CheckedLimit& limit) {
+    const QuotaLimit& quota = *limit.quota;
+    const auto cost = static_cast<std::int64_t>(limit.units);
+    if (room_after(check, limit) >= cost) return check.now;
+    const bool fits_next_window =
+        limit.named ? size_with_overage(limit) + limit.standing->credits >= limit.units
+                    : next_window_balance(quota, check.use_of(limit)).remaining >= cost;
+    if (!fits_next_window) return never_allowed;
     // The window may have ended while the leader decided: nobody should wait out the next one.
     // At any other time, tables that have more than the leader said are only behind.
-    if (in_tables >= cost &&
+    if (room_in_tables(check, limit) >= cost &&
         quota_resets_at(quota, 0, check.now - verdict_age_max).value_or(never_allowed) <= check.now)
         return check.now;
-    return quota_resets_at(quota, use.quota_window, check.now).value_or(never_allowed);
+    return check.end_of(limit);
 }
 
 }  // namespace
 
 void append_limit_headers(std::string& headers, const Check& check) {
-    if (!check.terms.quota && !check.account) {
-        if (check.rate) append_rate_alone(headers, *check.rate, check.rate_remaining, check.now);
+    if (!check.has_quota && !check.account) {
+        if (const CheckedLimit* limit = check.shown(Limit::rate))
+            append_rate_alone(headers, *limit->rate, limit->place.left, check.now);
         return;
     }
-    const AppliedLimits limits(check);
-    if (limits.begin() == limits.end()) return;
-    const LimitState* shown = limits.find(exceeded_limit(check));
-    if (!shown) shown = limits.find(tighter_rate(check));
-    if (shown) append_single(headers, *shown);
+    thread_local std::vector<LimitState> buffer;
+    std::vector<LimitState>& states = buffer;
+    states.clear();
+    std::optional<std::size_t> single;
+    std::uint32_t fewest_checks = UINT32_MAX;
+    for (const CheckedLimit& limit : check.limits) {
+        if (!is_binding(check, limit) || (limit.quota && check.lacks_balances)) continue;
+        const std::uint32_t checks = limit.place.left / std::max(limit.weight(), 1U);
+        const bool has_denied = is_exceeded(check, limit);
+        if (has_denied || (limit.rate && checks < fewest_checks)) {
+            single = states.size();
+            fewest_checks = has_denied ? 0 : checks;
+        }
+        states.push_back(header_state(check, limit));
+    }
+    if (states.empty()) return;
+    if (single) append_single(headers, states[*single]);
+    if (states.size() > header_items_max) keep_tightest(states, check);
     std::string_view before = "RateLimit-Policy: ";
-    for (const LimitState& limit : limits) {
-        headers += std::exchange(before, ", ");
-        append_policy(headers, limit);
-    }
+    for (const LimitState& state : states)
+        append_all(headers, std::exchange(before, ", "), policy_item(state));
     before = "\r\nRateLimit: ";
-    for (const LimitState& limit : limits) {
-        headers += std::exchange(before, ", ");
-        append_state(headers, limit, check.now);
-    }
+    for (const LimitState& state : states)
+        append_state(headers, std::exchange(before, ", "), state, check.now);
     headers += "\r\n";
 }
 
 std::optional<std::uint64_t> retry_after_seconds(const Check& check) {
     if (!check.state || exceeded_limit(check) == Limit::none) return 1;
     Timestamp latest = check.now;
-    const auto wait_for = [&latest](Timestamp time) { latest = std::max(latest, time); };
-    if (check.rate) wait_for(rate_allows_at(check, Limit::rate, *check.rate, check.rate_remaining));
-    if (const QuotaLimit* quota = check.terms.quota)
-        wait_for(quota_allows_at(check, *quota, check.use, check.quota_remaining));
-    if (const CheckedAccount* account = check.account) {
-        if (const RateLimit* rate = check.terms.account_rate)
-            wait_for(rate_allows_at(check, Limit::account_rate, *rate, account->rate_remaining));
-        if (const QuotaLimit* quota = check.terms.account_quota)
-            wait_for(quota_allows_at(check, *quota, account->use, account->quota_remaining));
-    }
+    for (const CheckedLimit& limit : check.limits)
+        if (is_binding(check, limit))
+            latest =
+                std::max(latest, (limit.rate ? rate_allows_at : quota_allows_at)(check, limit));
     if (latest == never_allowed) return {};
     return whole_seconds(latest - check.now);
 }

@@ -11,8 +11,8 @@ namespace keyledger { inline namespace http {
 
 // RateLimit and RateLimit-Policy (draft-ietf-httpapi-ratelimit-headers) have an item for each
 // limit: "default" for checks, "quota" for units, and "account" and "account-quota" for those of
-// the key's account. X-RateLimit-* have room for one: the limit that denied the check, else the
-// key's rate limit, else the account's.
+// the key's account, and then the named ones. X-RateLimit-* have room for one: the limit that
+// denied the check, else the rate limit with room for the fewest such checks.
 void append_limit_headers(std::string& headers, const Check& check);
 
 // Seconds until every limit has room for a denied check. Nothing if one of them never will.

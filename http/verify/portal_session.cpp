@@ -22,18 +22,20 @@ struct Right {
     std::string_view name;
     bool OwnerBounds::*member;
 };
-constexpr std::array<Right, 4> rights{{{"create", &OwnerBounds::may_create},
+constexpr std::array<Right, 5> rights{{{"create", &OwnerBounds::may_create},
                                        {"rotate", &OwnerBounds::may_rotate},
                                        {"revoke", &OwnerBounds::may_revoke},
-                                       {"origins", &OwnerBounds::may_set_origins}}};
+                                       {"origins", &OwnerBounds::may_set_origins},
+                                       {"caps", &OwnerBounds::may_set_caps}}};
 
 // Without any, the customer may only look.
 void read_rights(const JsonField& field, OwnerBounds& bounds) {
+    bounds.may_set_caps = true;
     if (!field) return;
     for (const Right& right : rights) bounds.*right.member = false;
     for (const JsonField& item : field.items(0, rights.size())) {
-        const auto word =
-            item.word({rights[0].name, rights[1].name, rights[2].name, rights[3].name});
+        const auto word = item.word(
+            {rights[0].name, rights[1].name, rights[2].name, rights[3].name, rights[4].name});
         if (word) bounds.*rights[*word].member = true;
     }
 }

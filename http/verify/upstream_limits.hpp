@@ -16,6 +16,8 @@ struct LimitWait {
     // With a need, the attempt decided nothing: wait, and try again.
     enum class Need : std::uint8_t { nothing, rate_places, balances } need = Need::nothing;
     KeyId key{};
+    std::uint64_t counter = 0;  // with `key`, the RateId of the places
+    std::uint32_t weight = 1;   // how many
     bool has_balances = false;
     bool leader_has_failed = false;  // to decide this check, so an overdraft pays if it can
     std::optional<std::chrono::steady_clock::time_point> since{};

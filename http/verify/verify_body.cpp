@@ -2,6 +2,7 @@
 
 #include "http/requests/client_address.hpp"
 #include "http/requests/common_fields.hpp"
+#include "http/requests/meter_fields.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/values/identifiers.hpp"
@@ -34,12 +35,13 @@ enum Field : unsigned {
     durable_field,
     origin_field,
     answer_field,
+    meters_field,
     fields_count
 };
 
 constexpr std::array<std::string_view, fields_count> field_names{
-    "token", "workspace", "environment", "scopes", "resource", "ip", "cost", "durable",
-    "origin", "answer"};
+    "token", "workspace", "environment", "scopes", "resource", "ip",
+    "cost",  "durable",   "origin",      "answer", "meters"};
 
 unsigned field_of(std::string_view name) {
     for (unsigned i = 0; i < fields_count; ++i) {
@@ -94,15 +96,34 @@ bool read_bound(ondemand::value value, CheckRequest& out) {
     return true;
 }
 
-bool read_cost(ondemand::value value, CheckRequest& out) {
-    if (value.get_uint64().get(out.cost) == simdjson::SUCCESS) return out.cost <= cost_max;
+bool read_cost(ondemand::value value, std::uint64_t& out) {
+    if (value.get_uint64().get(out) == simdjson::SUCCESS) return out <= cost_max;
     // 1.0 and 1e3 are whole numbers too. This asks simdjson whether it is a number at all.
     std::string_view text = value.raw_json_token();
     text = text.substr(0, text.find_first_of(" \t\r\n"));
     if (value.get_double().error() != simdjson::SUCCESS) return false;
     const std::optional<std::uint64_t> cost = parse_whole_number(text);
-    out.cost = cost.value_or(0);
+    out = cost.value_or(0);
     return cost && *cost <= cost_max;
+}
+
+[[gnu::noinline]] bool read_asked_meters(ondemand::value value, CheckRequest& out) {
+    thread_local std::array<MeterAmount, meters_of_check_max> meters;
+    std::size_t count = 0;
+    ondemand::object object;
+    if (value.get_object().get(object) != simdjson::SUCCESS) return false;
+    for (auto member : object) {
+        std::string_view name;
+        ondemand::value units;
+        if (member.unescaped_key().get(name) != simdjson::SUCCESS) return false;
+        if (member.value().get(units) != simdjson::SUCCESS || count == meters.size()) return false;
+        MeterAmount& amount = meters[count++];
+        amount.meter = name;
+        if (!read_cost(units, amount.units)) return false;
+    }
+    const std::span asked(meters.data(), count);
+    out.meters = asked;
+    return sort_asked_meters(asked);
 }
 
 // The client chose this text, so a malformed origin is not an error: it just never matches.
@@ -137,13 +158,15 @@ bool read_field(unsigned field, ondemand::value value, CheckRequest& out) {
             out.question.address = parse_client_address(text);
             return out.question.address.has_value();
         case cost_field:
-            return read_cost(value, out);
+            return read_cost(value, out.cost);
         case durable_field:
             return value.get_bool().get(out.durable) == simdjson::SUCCESS;
         case origin_field:
             return read_asked_origin(value, out);
         case answer_field:
             return value.get_bool().get(out.wants_answer) == simdjson::SUCCESS;
+        case meters_field:
+            return read_asked_meters(value, out);
         default:
             return false;
     }
@@ -236,6 +259,7 @@ std::vector<FieldFault> explain_verify_body(std::string_view body) {
         members.optional("durable").boolean();
         members.optional("origin").as_string();
         members.optional("answer").boolean();
+        read_meter_units(members.optional("meters"));
     });
     if (!parsed) return parsed.faults();
     return {};

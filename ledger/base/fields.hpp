@@ -53,6 +53,15 @@ public:
         : out_(out), is_fixed_(format.is_fixed) {}
 
     void operator()(const auto&... values) { (write(values), ...); }
+    // The same bytes. The balances in rows have many numbers, for which one append is much cheaper.
+    void numbers(std::integral auto... values) {
+        if (is_fixed_) return (*this)(values...);
+        std::array<char, 10 * sizeof...(values)> bytes{};
+        char* end = bytes.data();
+        ((end = put(end, static_cast<std::uint64_t>(values), std::is_signed_v<decltype(values)>)),
+         ...);
+        out_.append(bytes.data(), static_cast<std::size_t>(end - bytes.data()));
+    }
 
     template <class Value>
     void up_to(Value value, std::type_identity_t<Value> /*most*/) {
@@ -83,6 +92,12 @@ public:
     static void require(bool /*condition*/) {}
 
 private:
+    static char* put(char* at, std::uint64_t value, bool is_signed) {
+        if (is_signed) value = zigzag(value);
+        for (; value >= 0x80; value >>= 7) *at++ = static_cast<char>(value | 0x80);
+        *at = static_cast<char>(value);
+        return at + 1;
+    }
     void integer(std::uint64_t value, std::size_t width);
     void length(std::size_t size) { integer(size, sizeof(std::uint32_t)); }
 
@@ -140,6 +155,7 @@ public:
         : ByteReader(from), format_(format) {}
 
     void operator()(auto&... values) { (read(values), ...); }
+    void numbers(std::integral auto&... values) { (read(values), ...); }
 
     // An unsigned integer or an enumerator.
     template <class Value>

@@ -63,7 +63,9 @@ void append_all(std::string& out, const Pieces&... pieces) {
     std::size_t end = out.size();
     out.resize(end + (detail::piece(pieces).size() + ...));
     const auto put = [&](std::string_view piece) {
-        end += piece.copy(out.data() + end, piece.size());
+        // In large units GCC calls string_view::copy, although it knows the length of a literal.
+        if (!piece.empty()) std::memcpy(out.data() + end, piece.data(), piece.size());
+        end += piece.size();
     };
     (put(detail::piece(pieces)), ...);
 }

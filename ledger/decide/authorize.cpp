@@ -18,7 +18,7 @@ namespace keyledger { inline namespace ledger {
 namespace {
 
 // What a command needs of an administrator, and what it is about.
-struct Demand {
+struct NeededAccess {
     std::vector<std::string_view> any_scope;      // empty: only the server may ask
     std::optional<std::string_view> workspace{};  // `system` also stands for the whole ledger
     const KeyId* key = nullptr;
@@ -32,15 +32,15 @@ template <
           PostStatements, RehashKeys, StartEdge, StopEdge, RecordEdgeUses, SetTokenKey, SealFeeds,
           HandleUnusedKeys, StartNextPlans, RecountPlanUsers, RecordSettings>
         C>
-Demand no_scope_allows(const C&) {
+NeededAccess no_scope_allows(const C&) {
     return {};
 }
 
-Demand demand_of(const Command& command) {
+NeededAccess demand_of(const Command& command) {
     constexpr std::string_view keys = "keys:write", verify = "keys:verify",
                                workspaces = "workspaces:write", cluster = "cluster:write";
     return std::visit(
-        [&]<class C>(const C& c) -> Demand {
+        [&]<class C>(const C& c) -> NeededAccess {
             if constexpr (OneOf<C, CreateWorkspace, ChangeWorkspace>)
                 return {{workspaces}, c.document.slug};
             else if constexpr (OneOf<C, CreatePlan, ChangePlan, DeletePlan>)
@@ -206,7 +206,7 @@ Result<void> authorize_command(const Circumstances& given) {
     if (!given.authority) return {};
     const Authority& authority = *given.authority;
     const Command& command = given.submission.command;
-    const Demand demand = demand_of(command);
+    const NeededAccess demand = demand_of(command);
     if (authority.bound_owner) {
         TRY(require_portal_command(given, command));
         TRY(require_open_session(given));

@@ -13,6 +13,7 @@
 #include "ledger/policy/spending.hpp"
 #include "ledger/policy/terms.hpp"
 #include "ledger/rules/evolve.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/old_hash.hpp"
 #include "ledger/values/scope.hpp"
@@ -95,6 +96,11 @@ struct LeafBytes {
         for (const ClaimRule& rule : trust->claims)
             bytes += rule.name.size() + rule.value.size() + 2 * entry_overhead;
         return bytes;
+    }
+    // require_valid_own_terms() bounds these, and a customer has no other lists.
+    template <OneOf<OwnLimit, MeterAmount> Term>
+    static std::size_t of(const std::vector<Term>&) {
+        return 0;
     }
     template <OneOf<Timestamp, RateLimit, QuotaLimit, QuotaOverride, KeyId> Small>
     static std::size_t of(const std::optional<Small>&) {
@@ -228,6 +234,34 @@ Result<Decision> withdraw_credits(const Circumstances& given, const KeyState& ke
     return decision;
 }
 
+Rejection no_quota_to_credit(const KeyState& key, const std::string& meter) {
+    std::string others;
+    for (const NamedLimit& limit : key.named_limits())
+        if (limit.is_main) others += (others.empty() ? "" : ", ") + limit.meter;
+    if (others.empty()) return Refusal::no_quota;
+    return {Refusal::meter_without_quota, "/meter", {meter, others}};
+}
+
+// settle_meters() states the balance.
+Result<Decision> credit_meter(const Circumstances& given, const KeyState& key,
+                              const CreditKey& command, const std::string& meter) {
+    const std::uint64_t held = credits_on(given.state.use(key.id), meter);
+    KeyCredited credited{.key = key.id, .meter = meter == cost_meter ? std::string() : meter};
+    if (held == 0 && !is_built_in_meter(meter) &&
+        !find_meter(given.state.workspace(key.workspace)->document, meter))
+        return Rejection{Refusal::unknown_meter, "/meter", {meter}};
+    if (command.withdraws) {
+        if (held == 0) return Rejection{Refusal::no_credits, "/units"};
+        credited.withdrawn = std::min(command.units, held);
+    } else {
+        if (!main_quota_on(key, meter)) return no_quota_to_credit(key, meter);
+        if (command.units > quota_limit_max - held)
+            return Rejection{Refusal::too_many_credits, "/units", {std::to_string(credits_max)}};
+        credited.units = command.units;
+    }
+    return one_event(on_key_stream(key, std::move(credited)));
+}
+
 Result<Decision> update_one(const Circumstances& given, const UpdateKeys& all, const KeyId& id) {
     const KeyState* key = given.state.key(id);
     if (!key || key->workspace != all.workspace)
@@ -294,7 +328,8 @@ Result<Decision> decision_on(const Circumstances& given, const ScopeKey& command
 Result<Decision> decision_on(const Circumstances& given, const ChangeKey& command) {
     const KeyState* key = TRY(living_key(given, command.key));
     // The company gave a secret key its scopes for a server, so a customer can't make it public.
-    if (given.customer() && key->settings.allowed_origins.empty())
+    if (given.customer() && command.changed != bit_of(Setting::overage_caps) &&
+        key->settings.allowed_origins.empty())
         return Rejection{Refusal::beyond_authority, "/allowedOrigins"};
     KeyChanged changed = difference(key->settings, command.settings, command.changed);
     const std::uint32_t expiry = key->is_customer() ? bit_of(Setting::expires_at) : 0;
@@ -346,9 +381,12 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeKey& comman
 Result<Decision> decision_on(const Circumstances& given, const CreditKey& command) {
     const KeyState* key = TRY(living_key(given, command.key));
     if (key->is_identity()) return Rejection{Refusal::is_identity};
+    const std::string meter = command.meter.empty() ? std::string(cost_meter) : command.meter;
+    if (meter != cost_meter || main_quota_on(*key, meter))
+        return credit_meter(given, *key, command, meter);
     if (command.withdraws) return withdraw_credits(given, *key, command.units);
     const auto& quota = key->quota();
-    if (!quota) return Rejection{Refusal::no_quota};
+    if (!quota) return no_quota_to_credit(*key, meter);
     TRY(require_format(given, KeyCredited::event_kind.format));
     const std::int64_t held = quota_balance(*quota, given.state.use(key->id), given.now).credits;
     if (std::cmp_greater(command.units, std::min(credits_max - held, credits_max)))

@@ -2,6 +2,7 @@
 
 #include "ledger/policy/adopted_limits.hpp"
 #include "ledger/policy/key_change.hpp"
+#include "ledger/policy/named_terms.hpp"
 #include "ledger/policy/recount.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/rules/billing_period.hpp"
@@ -27,8 +28,10 @@ std::vector<AnchoredEnd> ends_for_all_anchors(const Circumstances& given, QuotaL
     return ends;
 }
 
-Decision plan_event(const Circumstances& given, const std::string& workspace, const Plan& before,
-                    PlanAction action, const PlanTerms& after) {
+Result<Decision> plan_event(const Circumstances& given, const std::string& workspace,
+                            const Plan& before, PlanAction action, const PlanTerms& after) {
+    if (action != PlanAction::deleted)
+        TRY(require_valid_plan(given, given.state.workspace(workspace)->document, before, after));
     PlanSet set{.slug = before.slug,
                 .revision = before.revision + 1,
                 .action = action,
@@ -81,7 +84,8 @@ Result<Decision> decision_on(const Circumstances& given, const DeletePlan& comma
     const Plan* plan = TRY(plan_to_change(given, command.workspace, command.slug));
     if (given.state.workspace(command.workspace)->document.default_plan == command.slug)
         return Rejection{Refusal::plan_is_default};
-    const auto [keys, accounts] = given.state.plan_users(command.workspace, command.slug);
+    const auto [keys, accounts, customers] =
+        given.state.plan_users(command.workspace, command.slug);
     if (keys > 0 || accounts > 0)
         return Rejection{
             Refusal::plan_in_use, "", {std::to_string(keys), std::to_string(accounts)}};

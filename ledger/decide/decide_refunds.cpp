@@ -2,6 +2,7 @@
 
 #include "ledger/policy/billing.hpp"
 #include "ledger/policy/customer_calendar.hpp"
+#include "ledger/policy/customer_meters.hpp"
 #include "ledger/policy/recount.hpp"
 #include "ledger/policy/settlement.hpp"
 #include "ledger/policy/spending.hpp"
@@ -223,13 +224,13 @@ Result<Decision> refund_customers_check(const Circumstances& given, const KeySta
 
 // Zero unless the key still has that many units at the time of the check.
 Timestamp time_of_units(const Circumstances& given, const KeyState& key, std::uint64_t units,
-                        Timestamp time) {
+                        Timestamp time, const std::string& meter = {}) {
     if (given.state.formats().agreed < split_format) return {};
-    const UnitsAnswer found = given.state.history().units({.key = key.id,
-                                                           .since = earliest_row_of(time),
-                                                           .enough = units,
-                                                           .asked = UnitsAsked::lots,
-                                                           .filter = {.until = time}});
+    UnitsQuestion question{.key = key.id, .since = earliest_row_of(time), .enough = units};
+    question.asked = UnitsAsked::lots;
+    question.filter.until = time;
+    question.meter = meter;
+    const UnitsAnswer found = given.state.history().units(question);
     return found.units == units ? std::min(time, given.now) : Timestamp{};
 }
 
@@ -363,7 +364,73 @@ Result<Decision> refund_of_check(const Circumstances& given, std::span<const Use
     return billed(given, std::move(rows));
 }
 
+// How many of the units the key has used: for that customer, if there is one.
+std::uint64_t recorded_part(const Circumstances& given, const KeyState& key,
+                            const KeyState* customer, const MeterAmount& asked) {
+    if (asked.units == 0 || key.is_customer()) return asked.units;
+    UnitsQuestion question{.key = key.id, .enough = asked.units, .meter = asked.meter};
+    question.in_account = customer != nullptr;
+    if (customer) question.since = *customer->settings.customer_since;
+    return std::min(given.state.history().units(question).units, asked.units);
+}
+
+// Adds the meters to a refund of `cost`, which is the first of the events.
+Result<void> refund_meters(const Circumstances& given, const RefundKey& command,
+                           std::vector<Draft>& events) {
+    if (given.state.formats().agreed < meters_format) return {};
+    std::vector<UseRow>& rows = std::get<KeysUsed>(events.front().body).rows;
+    const KeyState& key = *given.state.key(command.key);
+    const KeyState* customer = rows.back().billed ? given.state.key(rows.back().key) : nullptr;
+    const std::optional<ShownCheck>& check = command.receipt;
+    std::optional<CustomerMeters> meters;
+    if (customer && !(check && check->time < customer->settings.customer_since))
+        meters.emplace(given, *customer, given.state.use(customer->id)).follow_refund(events);
+    bool is_whole = true;
+    for (MeterAmount asked : command.meters) {
+        if (!check) asked.units = terms_of(given.state, key).cost_of(asked.units);
+        std::uint64_t units = recorded_part(given, key, check ? nullptr : customer, asked);
+        if (meters) units = meters->refund(asked.meter, units, check);
+        is_whole = is_whole && units == asked.units;
+        if (key.is_customer()) continue;
+        MeterUse use{asked.meter, -static_cast<std::int64_t>(units)};
+        // The key's newest units may be a later customer's, and must stay refundable to them.
+        if (check && units > 0 && (key.seq != key.created_seq || (customer && !meters)))
+            use.used_at = time_of_units(given, key, units, check->time, asked.meter);
+        rows[0].meters.edit().uses.push_back(std::move(use));
+    }
+    if (meters && check && !check->is_further && meters->refund(checks_meter, 1, check) == 0) {
+        if (main_quota_on(*customer, checks_meter))
+            is_whole = false;
+        else
+            rows.back().meters.edit().uncounted_checks = 1;
+    }
+    if (check && !check->is_recorded && !is_whole) return Rejection{Refusal::check_not_recorded};
+    if (meters) append_bills(given, customer->id, meters->state(&rows.back()), events);
+    return {};
+}
+
+// Rows for the meters of a check that gets no `cost` back.
+Decision refund_of_nothing(const Circumstances& given, std::span<const UseRow> charged) {
+    std::vector<UseRow> rows;
+    for (const UseRow& row : charged) {
+        rows.push_back(spending_row(given, *given.state.key(row.key), 0));
+        if (row.billed)
+            rows.back().billed = {.environment = row.billed->environment, .has_split = true};
+    }
+    return billed(given, std::move(rows));
+}
+
 }  // namespace
+
+RefundKey refund_of_rows(std::span<const UseRow> charged) {
+    const UseRow& row = charged.front();
+    RefundKey refund{row.key, row.cost, ShownCheck{row.last, true}};
+    refund.receipt->is_further = charged.back().meters->uncounted_checks > 0;
+    for (const MeterUse& use : row.meters->uses)
+        if (!is_built_in_meter(use.meter))
+            refund.meters.push_back({use.meter, static_cast<std::uint64_t>(use.units)});
+    return refund;
+}
 
 Result<Decision> decision_on(const Circumstances& given, const RefundKey& command) {
     Decision decision = TRY(refund_of_key(given, command));
@@ -377,15 +444,25 @@ Result<Decision> decision_on(const Circumstances& given, const RefundKey& comman
         const RestingDebt part = resting_part(given, key, *payer, units, check);
         lessen_resting_debt(given, payer->id, part, decision.events);
     }
+    if (!check) TRY(require_meters_of(given, key, command.meters));
+    TRY(refund_meters(given, command, decision.events));
     return decision;
 }
 
 Result<Decision> refund_check(const Circumstances& given, std::span<const UseRow> charged) {
     TRY(require_format(given, refunds_format));
     Decision decision = TRY(refund_of_check(given, charged));
-    if (decision.events.empty()) return decision;
-    for (const UseRow& row : charged)
-        lessen_resting_debt(given, row.key, resting_part(given, row), decision.events);
+    if (decision.events.empty()) {
+        const auto counts = [](const UseRow& row) {
+            return std::ranges::any_of(row.meters->uses, &MeterUse::units);
+        };
+        if (std::ranges::none_of(charged, counts)) return decision;
+        decision = refund_of_nothing(given, charged);
+    } else {
+        for (const UseRow& row : charged)
+            lessen_resting_debt(given, row.key, resting_part(given, row), decision.events);
+    }
+    TRY(refund_meters(given, refund_of_rows(charged), decision.events));
     return decision;
 }
 

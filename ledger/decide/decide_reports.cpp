@@ -41,12 +41,26 @@ bool may_report(const LedgerView& state, const EdgeGroup& group, const EdgeRun& 
     return row.secret_version <= state.key(row.key)->secrets.back().version;
 }
 
+bool has_possible_meters(const UseRow& row) {
+    const auto& uses = row.meters->uses;
+    const std::uint64_t most = row.count * cost_max;
+    const auto is_possible = [&](const MeterUse& use) {
+        const std::uint64_t units_max = row.outcome == Outcome::valid ? most : row.spent * cost_max;
+        return static_cast<std::uint64_t>(use.units) <= std::min(units_max, quota_limit_max) &&
+               use.places <= std::min(most, quota_limit_max);
+    };
+    const auto weights = std::ranges::count(uses, cost_meter, &MeterUse::meter);
+    return std::cmp_less_equal(std::ssize(uses) - weights, meters_of_check_max) &&
+           std::ranges::all_of(uses, is_possible) &&
+           std::ranges::adjacent_find(uses, std::greater_equal(), &MeterUse::meter) == uses.end();
+}
+
 // A row without checks would be a charge, which only the leader decides.
 bool has_possible_counts(const UseRow& row) {
     // A further check of a request can spend units without taking the rate limit.
     const std::uint64_t payers = row.outcome == Outcome::valid ? row.count : row.spent;
     return row.count > 0 && row.spent <= row.count && row.cost <= payers * cost_max &&
-           row.outcome <= last_outcome;
+           row.outcome <= last_outcome && (!row.meters || has_possible_meters(row));
 }
 
 bool is_reportable_text(std::string_view text) {
@@ -69,6 +83,14 @@ UseRow storable_row(const Circumstances& given, const EdgeRun& run, const UseRow
     row.last = std::clamp(reported.last, row.first, given.now);
     if (is_reportable_text(reported.scope)) row.scope = reported.scope;
     if (is_reportable_text(reported.resource)) row.resource = reported.resource;
+    if (reported.meters) {
+        RowMeters& meters = row.meters.edit();
+        for (const MeterUse& use : reported.meters->uses)
+            meters.uses.push_back({use.meter, use.units, use.places});
+        if (is_meter_name(reported.meters->exceeded)) meters.exceeded = reported.meters->exceeded;
+        const std::string_view workspace = given.state.workspace_of_key(row.key);
+        drop_unknown_meters(given.state.workspace(workspace)->document, row);
+    }
     if (reported.address.value.empty()) return row;
     // An erasure can't reach a report that is on its way, and doesn't record whom it concerned.
     const std::vector<RecentErasure>& erasures = given.state.retention().recent_erasures;

@@ -1,5 +1,7 @@
 #include "ledger/decide/decide_retention.hpp"
 
+#include "ledger/values/meter_codec.hpp"
+
 #include <cassert>
 #include <cstddef>
 #include <utility>
@@ -45,11 +47,12 @@ std::vector<StatedRun> newest_runs(const LedgerView& state) {
 
 // As event.capnp has them, with their pointers.
 std::size_t stated_bytes(const StatedUse& row) {
-    constexpr std::size_t row_bytes = 160, lease_bytes = 56, secret_bytes = 24, day_bytes = 40,
+    constexpr std::size_t row_bytes = 168, lease_bytes = 56, secret_bytes = 24, day_bytes = 40,
                           paid_bytes = 56;
     std::size_t bytes = row_bytes + row.leases.size() * lease_bytes +
                         row.secrets.size() * secret_bytes + row.days.size() * day_bytes;
     for (const PaidDay& paid : row.paid) bytes += paid_bytes + paid.units.environment.size();
+    if (!row.use.meters.empty()) bytes += encode_fields(row.use.meters).size() + 8;
     return bytes;
 }
 

@@ -152,7 +152,7 @@ Result<Decision> decision_on(const Circumstances& given, const SignInWorkload& c
     const std::optional<WorkloadTrust>& trust = workload->settings.trust;
     TRY(require_fitting_trust(given, workload->origin, trust));
     if (!command.is_repeat &&
-        !given.state.take_rate(workload->id, exchange_rate_of(*workload), given.now))
+        !given.state.take_rate({workload->id}, exchange_rate_of(*workload), given.now, 1))
         return Rejection{Refusal::too_many_exchanges};
     Draft session =
         TRY(identity_session(given, *workload, command.session, trust->session_lifetime));

@@ -2,6 +2,7 @@
 
 #include "ledger/decide/flush_charges.hpp"
 #include "ledger/policy/billing.hpp"
+#include "ledger/policy/customer_meters.hpp"
 #include "ledger/policy/spending.hpp"
 
 #include <algorithm>
@@ -69,7 +70,7 @@ std::optional<AskedKey> find_asked(const Circumstances& given, const UseKey& com
                     KeyTerms(*key, workspace->document, account_of(given.state, *key))};
 }
 
-// Without regard to limits; with what is left of its quota.
+// Without regard to limits.
 UseVerdict judged(const Circumstances& given, const UseKey& command, const AskedKey& asked) {
     const std::vector<std::string_view> scopes(command.scopes.begin(), command.scopes.end());
     Question question{.workspace = {},
@@ -86,18 +87,12 @@ UseVerdict judged(const Circumstances& given, const UseKey& command, const Asked
     verdict.key = key.id;
     verdict.secret_version = secret.version;
     const AccountStanding standing = terms.standing();
-    if (standing.outcome(given.now) == Outcome::valid) {
+    if (standing.outcome(given.now) == Outcome::valid && !standing.scopes) {
         verdict.outcome = judge(key, secret, workspace, question, given.now);
     } else {
-        KeyState denied = key;
-        standing.impose_on(denied);
-        verdict.outcome = judge(denied, secret, workspace, question, given.now);
-    }
-    if (terms.quota)
-        verdict.quota_remaining = quota_remaining(*terms.quota, given.state.use(key.id), given.now);
-    if (terms.account_quota) {
-        verdict.account_remaining =
-            quota_remaining(*terms.account_quota, given.state.use(terms.account->id), given.now);
+        KeyState restricted = key;
+        standing.impose_on(restricted);
+        verdict.outcome = judge(restricted, secret, workspace, question, given.now);
     }
     return verdict;
 }
@@ -111,6 +106,9 @@ UseRow row_of(const Circumstances& given, const UseKey& command, const AskedKey&
     row.derived = command.derived && given.state.formats().agreed >= derived_uses_format;
     row.count = 1;
     row.spent = command.is_further ? 0 : 1;
+    if (command.meters.empty() && row.cost == command.cost) return row;
+    asked.terms.record({command.cost, command.meters}, row.cost, row.meters.edit());
+    drop_unknown_meters(asked.workspace, row);
     return row;
 }
 
@@ -118,11 +116,21 @@ UseRow row_of(const Circumstances& given, const UseKey& command, const AskedKey&
 
 std::size_t stored_bytes(const UseRow& row) {
     const std::size_t environment = row.billed ? row.billed->environment.size() : 0;
-    return row_fixed_bytes + row.scope.size() + row.resource.size() + environment;
+    const std::size_t meters = row.meters ? row.meters->stored_bytes() : 0;
+    return row_fixed_bytes + row.scope.size() + row.resource.size() + environment + meters;
+}
+
+void drop_unknown_meters(const WorkspaceDocument& workspace, UseRow& row) {
+    const auto is_unknown = [&](const MeterUse& use) {
+        return use.meter == cost_meter ? use.units != 0 : !find_meter(workspace, use.meter);
+    };
+    if (std::ranges::any_of(row.meters->uses, is_unknown))
+        std::erase_if(row.meters.edit().uses.as_vector(), is_unknown);
 }
 
 std::size_t stored_bytes_max(const UseKey& use) {
     std::size_t bytes = 2 * (row_fixed_bytes + row_widening_bytes) + environment_bytes_max;
+    bytes += use.meters.size() * meter_stored_bytes / 3;
     if (use.idempotency) bytes += shared_check_bytes;
     for (const std::string& scope : use.scopes) bytes += scope.size() + 1;
     return use.resource ? bytes + use.resource->kind.size() + 1 + use.resource->id.size() : bytes;
@@ -133,22 +141,17 @@ Result<Decision> decision_on(const Circumstances& given, const UseKey& command) 
     const std::optional<AskedKey> asked = find_asked(given, command);
     if (!asked) return decision;
     decision.use = judged(given, command, *asked);
+    if (command.assumed_meters && decision.use.outcome == Outcome::valid &&
+        *command.assumed_meters != meters_of_scopes(asked->workspace.meters, command.scopes))
+        decision.use.deny_as_outdated();
+    admit_check(given, asked->terms, command, decision.use);
     if (decision.use.outcome != Outcome::valid) return decision;
+    // The recount comes before the check, so it has failed to read the history.
+    if (customer_to_recount(given.state, command, given.now, true))
+        return Rejection{Refusal::stale_revision};
     const KeyState& key = asked->key;
-    const KeyTerms& terms = asked->terms;
-    UseVerdict& verdict = decision.use;
-    verdict.exceeded = command.is_further ? admit_further_check(given, terms, command.cost)
-                                          : admit_check(given, terms, command.cost);
-    if (verdict.exceeded != Limit::none) {
-        const bool is_rate =
-            verdict.exceeded == Limit::rate || verdict.exceeded == Limit::account_rate;
-        verdict.outcome = is_rate ? Outcome::rate_limited : Outcome::quota_exceeded;
-        return decision;
-    }
     KeysUsed used;
     used.rows.push_back(row_of(given, command, *asked));
-    if (terms.quota) verdict.quota_remaining -= static_cast<std::int64_t>(command.cost);
-    if (terms.account_quota) verdict.account_remaining -= static_cast<std::int64_t>(command.cost);
     add_account_part(given, key, used.rows);
     decision.events.push_back(on_uses_stream(std::move(used)));
     return decision;
@@ -157,14 +160,22 @@ Result<Decision> decision_on(const Circumstances& given, const UseKey& command) 
 Result<Decision> decision_on(const Circumstances& given, const ChargeKey& command) {
     const KeyState* key = TRY(key_to_bill(given, command.key));
     TRY(require_format(given, limits_format));
-    std::vector rows{spending_row(given, *key, terms_of(given.state, *key).cost_of(command.cost))};
+    TRY(require_meters_of(given, *key, command.meters));
+    const KeyTerms terms = terms_of(given.state, *key);
+    std::vector rows{spending_row(given, *key, terms.cost_of(command.cost))};
+    for (const auto& [meter, units] : command.meters)
+        rows[0].meters.edit().uses.push_back(
+            {meter, static_cast<std::int64_t>(terms.cost_of(units))});
     add_account_part(given, *key, rows);
     return billed(given, std::move(rows));
 }
 
 UseVerdict judge_again(const Circumstances& given, const UseKey& command) {
     const std::optional<AskedKey> asked = find_asked(given, command);
-    return asked ? judged(given, command, *asked) : UseVerdict{};
+    if (!asked) return {};
+    UseVerdict verdict = judged(given, command, *asked);
+    list_limits(given, asked->terms, command, verdict);
+    return verdict;
 }
 
 Result<Decision> decision_on(const Circumstances& given, const RecordUses& command) {
@@ -188,7 +199,9 @@ Result<Decision> decision_on(const Circumstances& given, const RecordUses& comma
         (given.state.has_customers() || std::ranges::any_of(rows, &UseRow::overdrawn));
     const bool marks = given.state.formats().agreed >= derived_uses_format &&
                        std::ranges::any_of(rows, &UseRow::derived);
-    const std::size_t widening = charges || marks ? row_widening_bytes : 0;
+    const bool meters = given.state.formats().agreed >= meters_format &&
+                        std::ranges::any_of(rows, [](const UseRow& row) { return !!row.meters; });
+    const std::size_t widening = charges || marks || meters ? row_widening_bytes : 0;
     std::size_t expected_until = 0;
     KeysUsed used{.flush = flush, .rows = {}};
     std::size_t used_bytes = 0;
@@ -224,6 +237,7 @@ Result<Decision> decision_on(const Circumstances& given, const RecordUses& comma
             hold_to_ledger_time(row, given.now);
             row.overdrawn = charges && row.overdrawn && row.is_valid_check() && row.cost > 0;
             row.derived = marks && row.derived;
+            if (!meters) row.meters = {};
             used_bytes += bytes;
         }
     }

@@ -1,5 +1,7 @@
 #include "ledger/decide/decide_webhooks.hpp"
 
+#include "ledger/rules/meter_quota.hpp"
+
 #include <algorithm>
 #include <cassert>
 #include <string>
@@ -113,9 +115,13 @@ Result<Decision> decision_on(const Circumstances& given, const RaiseNotices& com
         const KeyState* key = given.state.key(notice.of_key);
         if (!key) continue;
         // A credit has overtaken this notice, which would then suppress the next true one.
-        const bool is_refilled = notice.type == NoticeType::quota_reached &&
-                                 notice.subject.level == 100 &&
-                                 given.state.use(key->id).credits > 0;
+        const KeyUse use = given.state.use(key->id);
+        bool has_credits = notice.limit_name.empty() && use.credits > 0;
+        for (const NamedLimit& limit : limits_on(key->named_limits(), notice.meter))
+            if (limit.name == notice.limit_name && limit.is_main)
+                has_credits = standing_of(limit, use, given.now).credits > 0;
+        const bool is_refilled =
+            notice.type == NoticeType::quota_reached && notice.subject.level >= 100 && has_credits;
         if (!is_refilled)
             decision.events.push_back(webhook_event(key->workspace, StreamKind::audit, notice));
     }

@@ -1,5 +1,7 @@
 #include "ledger/decide/decide_workspaces.hpp"
 
+#include "ledger/policy/named_terms.hpp"
+
 #include <numeric>
 
 namespace keyledger { inline namespace ledger {
@@ -40,6 +42,11 @@ std::size_t stored_bytes(const WorkspaceDocument& document) {
     if (!document.token_from.empty()) bytes += 6 * word_bytes;
     for (const auto& [header, scheme, query] : document.token_from)
         bytes += stored_bytes(header) + stored_bytes(scheme) + stored_bytes(query);
+    if (!document.meters.empty()) bytes += 7 * word_bytes;
+    for (const Meter& meter : document.meters) {
+        bytes += word_bytes + stored_bytes(meter.name);
+        for (const std::string& scope : meter.scopes) bytes += stored_bytes(scope);
+    }
     if (const auto& errors = document.errors) {
         bytes += stored_bytes(errors->content_type) + stored_bytes(errors->body) +
                  stored_bytes(errors->messages) + stored_bytes(errors->names);
@@ -83,6 +90,7 @@ Draft on_ledger(const WorkspaceDocument& document, EventBody body) {
 // What older programs can't read.
 Result<void> require_readable(const Circumstances& given, const auto& fact,
                               const WorkspaceDocument& document) {
+    if (!document.meters.empty()) return require_format(given, format_of(fact), "/meters");
     if (has_free_environment(document))
         return require_format(given, format_of(fact), "/environments");
     if (!document.token_from.empty()) return require_format(given, format_of(fact), "/tokenFrom");
@@ -130,6 +138,15 @@ Result<void> require_default_plan(const WorkspaceDocument& document, const Plans
     return Rejection{Refusal::unknown_plan, "/defaultPlan", {document.default_plan}};
 }
 
+Result<void> require_in_catalogue(const WorkspaceDocument& document,
+                                  const std::vector<std::string>& scopes,
+                                  const std::string& pointer) {
+    for (const std::string& scope : scopes)
+        if (!in_catalogue(document, scope))
+            return Rejection{Refusal::scope_not_in_catalogue, pointer, {scope}};
+    return {};
+}
+
 }  // namespace
 
 Result<void> require_valid_workspace(const WorkspaceDocument* before,
@@ -137,10 +154,13 @@ Result<void> require_valid_workspace(const WorkspaceDocument* before,
     if (before && after.slug == system_slug && !keeps_system_usable(*before, after))
         return Rejection{Refusal::workspace_reserved};
     for (const auto& [kind, scopes] : after.resource_scopes)
-        for (const std::string& scope : scopes) {
-            if (in_catalogue(after, scope)) continue;
-            return Rejection{Refusal::scope_not_in_catalogue, "/resourceScopes/" + kind, {scope}};
-        }
+        TRY(require_in_catalogue(after, scopes, "/resourceScopes/" + kind));
+    if (after.meters.size() > meters_max) return Rejection{Refusal::too_many_limits, "/meters"};
+    for (const auto& [name, scopes] : after.meters) {
+        if (is_built_in_meter(name))
+            return Rejection{Refusal::name_reserved, "/meters/" + name, {name}};
+        TRY(require_in_catalogue(after, scopes, "/meters/" + name + "/scopes"));
+    }
     return require_room(after);
 }
 
@@ -169,6 +189,7 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeWorkspace& 
     if (after == before) return Decision{};
     TRY(require_valid_workspace(&before, after));
     TRY(require_default_plan(after, current->plans));
+    TRY(require_used_meters(given, *current, after));
     const auto is_removed = [&](const Environment& environment) {
         return !find_environment(after, environment.name);
     };

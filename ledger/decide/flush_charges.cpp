@@ -3,6 +3,7 @@
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/policy/billing.hpp"
 #include "ledger/policy/customer_calendar.hpp"
+#include "ledger/policy/customer_meters.hpp"
 #include "ledger/policy/spending.hpp"
 
 #include <algorithm>
@@ -51,6 +52,49 @@ private:
     std::map<std::tuple<Anchor, CalendarUnit, std::string>, EarliestByEnd, std::less<>> known_;
 };
 
+bool merge_meters(UseRow& into, const UseRow& row) {
+    const auto& uses = row.meters->uses;
+    const auto fit = [](const MeterUse& one, const MeterUse& other) {
+        return one.meter == other.meter && one.units + other.units <= credits_max;
+    };
+    if (!std::ranges::equal(into.meters->uses, uses, fit)) return false;
+    if (!row.meters) return true;
+    RowMeters& sum = into.meters.edit();
+    sum.uncounted_checks += row.meters->uncounted_checks;
+    for (std::size_t i = 0; i < uses.size(); ++i)
+        for (const auto part : {&MeterUse::units, &MeterUse::from_credits, &MeterUse::overage})
+            sum.uses[i].*part += uses[i].*part;
+    return true;
+}
+
+// Usage counts by the minute of `last`, which must be the same for the account as for its keys.
+bool merge_bills(UseRow& into, const UseRow& row) {
+    using std::chrono::floor;
+    using std::chrono::minutes;
+    if (into.window != row.window || into.charged != row.charged || into.used_at != row.used_at ||
+        (row.billed && into.billed->environment != row.billed->environment) ||
+        floor<minutes>(into.last) != floor<minutes>(row.last) ||
+        into.cost + row.cost > quota_limit_max || !merge_meters(into, row))
+        return false;
+    into.last = std::max(into.last, row.last);
+    into.cost += row.cost;
+    into.beyond_limit += row.beyond_limit;
+    into.excess += row.excess;
+    into.credits_spent += row.credits_spent;
+    if (row.billed) {
+        into.billed->checks += row.billed->checks;
+        into.billed->units += row.billed->units;
+        into.billed->from_credits += row.billed->from_credits;
+        into.billed->overage += row.billed->overage;
+    }
+    return true;
+}
+
+bool ends_within_minutes(const NamedLimit& limit) {
+    const auto& length = limit.allowance.window;
+    return limit.is_quota() && length && *length % std::chrono::minutes(1) != Duration{};
+}
+
 // Appends the rows of accounts to a flush, and links them to each account's earlier events.
 class AccountRows {
 public:
@@ -75,8 +119,7 @@ public:
         }
     }
 
-    void add(UseRow row, bool may_merge) {
-        if (may_merge && merge(drafted_rows(events_.back()).back(), row)) return;
+    void add(UseRow row) {
         const std::size_t bytes = stored_bytes(row) + row_widening_bytes;
         if (bytes_ + bytes > use_rows_bytes_max) begin_event(use_rows_bytes_max / bytes);
         const std::uint64_t seq = first_seq_ + events_.size() - 1;
@@ -88,30 +131,6 @@ public:
     }
 
 private:
-    // Usage counts by the minute of `last`, which must be the same for the account as for its keys.
-    static bool merge(UseRow& into, const UseRow& row) {
-        using std::chrono::floor;
-        using std::chrono::minutes;
-        if (into.key != row.key || into.count != 0 || into.window != row.window ||
-            into.charged != row.charged || into.used_at != row.used_at ||
-            (row.billed && into.billed->environment != row.billed->environment) ||
-            floor<minutes>(into.last) != floor<minutes>(row.last) ||
-            into.cost + row.cost > quota_limit_max)
-            return false;
-        into.last = std::max(into.last, row.last);
-        into.cost += row.cost;
-        into.beyond_limit += row.beyond_limit;
-        into.excess += row.excess;
-        into.credits_spent += row.credits_spent;
-        if (row.billed) {
-            into.billed->checks += row.billed->checks;
-            into.billed->units += row.billed->units;
-            into.billed->from_credits += row.billed->from_credits;
-            into.billed->overage += row.billed->overage;
-        }
-        return true;
-    }
-
     void begin_event(std::size_t rows_max) {
         const Draft& first = events_.front();
         KeysUsed used{.flush = std::get<KeysUsed>(first.body).flush, .rows = {}};
@@ -139,7 +158,7 @@ public:
     void charge(std::vector<Draft>& events) {
         // Bills point to rows, which must not move when those of accounts are appended.
         std::vector<UseRow>& last = drafted_rows(events.back());
-        last.reserve(last.size() + accounts_beside_keys_max);
+        last.reserve(last.size() + 2 * accounts_beside_keys_max);
         const bool has_customers = given_.state.has_customers();
         const Timestamp removed_before =
             given_.state.formats().agreed >= split_format
@@ -150,7 +169,8 @@ public:
             for (UseRow& row : drafted_rows(event)) {
                 if (!row.overdrawn && !(has_customers && row.is_valid_check())) continue;
                 // No summary states a removed day again, so today's bucket keeps the units.
-                if (row.last < removed_before && row.cost > 0) row.used_at = given_.now;
+                if (row.last < removed_before && (row.cost > 0 || row.meters))
+                    row.used_at = given_.now;
                 of_keys.push_back({row.key, row.first, &row});
                 oldest_ = std::min(oldest_, row.first);
             }
@@ -190,6 +210,8 @@ private:
         std::array<KeyId, uses_expected_at_once> payers;
         bills = bills.first(std::min(bills.size(), payers.size()));
         std::ranges::transform(bills, payers.begin(), &Bill::payer);
+        for (const Bill& bill : bills)
+            if (bill.environment) __builtin_prefetch(bill.checks->meters->uses.begin());
         given_.state.expect_keys(std::span(payers).first(bills.size()));
         return bills.size();
     }
@@ -222,9 +244,15 @@ private:
         if (!quota && !account.is_customer()) return;
         // A change between two rows may have ended a billing period.
         const bool may_merge = !account.is_customer() || bills.size() == 1 ||
-                               !is_after_a_check(std::max(account.seq, account.plan.seq));
+                               (!is_after_a_check(std::max(account.seq, account.plan.seq)) &&
+                                std::ranges::none_of(account.named_limits(), ends_within_minutes));
         KeyUse use = given_.state.use(account.id);
         rows.begin(account.id, use);
+        CustomerMeters meters(given_, account, use, [this](const QuotaLimit& one, Timestamp time) {
+            return ends_.after(one, time);
+        });
+        std::optional<UseRow> last;
+        std::size_t own_rows = 0;
         for (const Bill& bill : bills) {
             UseRow& checks = *bill.checks;
             const bool takes_units = quota && checks.overdrawn;
@@ -247,6 +275,7 @@ private:
                     .environment = *bill.environment, .checks = checks.count, .units = checks.cost};
             if (row.billed && given_.state.formats().agreed >= split_format) {
                 state_split(*row.billed, row.beyond_limit, credits);
+                spend_meters(account, bill, meters, row);
                 if (checks.is_of_removed_day()) {
                     row.used_at = row.first;
                     row.last = given_.now;
@@ -254,8 +283,37 @@ private:
             }
             // A unit that exceeds both quotas counts once.
             checks.excess = std::max(checks.excess, row.excess);
-            rows.add(std::move(row), may_merge);
+            if (last && may_merge && merge_bills(*last, row)) continue;
+            if (last) rows.add(*std::move(last));
+            last = std::move(row);
+            ++own_rows;
         }
+        if (!last) return;
+        std::vector<UseRow> further = meters.state(&*last, own_rows);
+        for (UseRow& row : further) {
+            row.key = account.id;
+            row.secret_version = last->secret_version;
+            row.first = row.last = given_.now;
+            row.overdrawn = true;
+        }
+        rows.add(*std::move(last));
+        for (UseRow& row : further) rows.add(std::move(row));
+    }
+
+    void spend_meters(const KeyState& customer, const Bill& bill, CustomerMeters& meters,
+                      UseRow& row) {
+        const auto workspace = [&] { return given_.state.workspace(customer.workspace); };
+        const Environment* environment =
+            row.cost == 0 ? find_environment(workspace()->document, *bill.environment) : nullptr;
+        const bool is_free = environment && environment->is_free;
+        std::optional<std::string> plan;
+        if (!customer.named_limits().empty() && is_after_a_check(customer.seq))
+            plan = given_.state.history().plan_before_next(customer.id, bill.time);
+        if (!plan) return meters.spend(*bill.checks, is_free, row);
+        KeyState then = customer;
+        then.settings.plan = *plan;
+        resolve_plan(then, workspace()->plans);
+        meters.spend(*bill.checks, is_free, row, &then);
     }
 
     // Checks from before a change of plan count in the new quota, even if the old plan had none.

@@ -9,6 +9,7 @@
 #include "ledger/policy/rate_succession.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/policy/terms.hpp"
+#include "ledger/rules/key_scopes.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -20,17 +21,43 @@ namespace {
 bool holds_suspension(const Circumstances& given, const KeyState& key, std::uint64_t newest_key) {
     if (!key.is_suspended_deliberately() && !has_suspended_account(given.state, key.settings))
         return false;
-    return !key.revoked_at || (newest_key < key.seq && !is_revoked_by_company(given, key));
+    return !key.revoked_at || (newest_key < key.seq && !is_revoked_by_company(given.state, key));
 }
 
 }  // namespace
 
 Result<void> inherit_terms(const Circumstances& given, const OwnerRecords& owned, CreateKey& key) {
-    const OwnerBounds session = session_after_downgrades(given, owned.keys);
-    inherit_from_owner(given, session, owned, key);
+    const Plans& plans = plans_of(given, key.workspace);
+    const OwnerBounds session =
+        session_after_downgrades(given.state, plans, *given.authority, owned.keys);
+    if (!inherit_from_owner(given.state, plans, given.now, session, owned, key))
+        return Rejection{Refusal::plan_escaped};
     TRY(settle_terms(given, key.workspace, {}, key.settings));
     leave_limits_to_account(given, key);
     return inherit_trial(given, session, owned.keys, key);
+}
+
+std::vector<std::string> inherited_scope_limit(const KeyRecords& records,
+                                               const WorkspaceState& workspace,
+                                               const Authority& caller, const OwnerRecords& owned,
+                                               Timestamp now) {
+    const OwnerBounds session =
+        session_after_downgrades(records, workspace.plans, caller, owned.keys);
+    std::vector<std::string> allowed;
+    for (const Environment& environment : workspace.document.environments) {
+        const auto& named = session.environments;
+        if (!named.empty() && std::ranges::count(named, environment.name) == 0) continue;
+        CreateKey heir;
+        heir.environment = environment.name;
+        if (!inherit_from_owner(records, workspace.plans, now, session, owned, heir)) continue;
+        KeyState key;
+        key.settings = std::move(heir.settings);
+        resolve_plan(key, workspace.plans);
+        AccountStanding::of(account_of(records, key)).limit_scopes_of(key);
+        for (std::string& scope : within_scope_limits(key, workspace.document, {"*"}))
+            allowed.push_back(std::move(scope));
+    }
+    return in_canonical_order(std::move(allowed));
 }
 
 Result<void> require_unsuspended_owner(const Circumstances& given, const OwnerRecords& owned) {
@@ -73,7 +100,8 @@ void warn_of_lost_inheritance(const Circumstances& given, const WorkspaceDocumen
         CreateKey heir;
         heir.workspace = workspace.slug;
         heir.environment = environment.name;
-        inherit_from_owner(given, OwnerBounds(), owned, heir);
+        inherit_from_owner(given.state, plans_of(given, workspace.slug), given.now, OwnerBounds(),
+                           owned, heir);
         if (!heir.settings.allowed_ranges.empty()) warnings.allowed_ips = true;
         if (!heir.settings.allowed_origins.empty()) warnings.allowed_origins = true;
     }

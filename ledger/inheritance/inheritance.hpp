@@ -13,6 +13,12 @@ namespace keyledger { inline namespace ledger {
 // Gives `key` the account, limits, addresses, origins and end of trial that its owner has.
 Result<void> inherit_terms(const Circumstances& given, const OwnerRecords& owned, CreateKey& key);
 
+// The scopes that plans would allow such a key, in at least one of the session's environments.
+std::vector<std::string> inherited_scope_limit(const KeyRecords& records,
+                                               const WorkspaceState& workspace,
+                                               const Authority& caller, const OwnerRecords& owned,
+                                               Timestamp now);
+
 // Refuses an owner who has a suspended key or account.
 Result<void> require_unsuspended_owner(const Circumstances& given, const OwnerRecords& owned);
 

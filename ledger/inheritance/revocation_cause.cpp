@@ -5,9 +5,8 @@
 namespace keyledger { inline namespace ledger {
 
 // No event of a key follows its revocation.
-bool is_revoked_by_company(const Circumstances& given, const KeyState& key) {
-    const std::optional<Envelope> last =
-        key.revoked_at ? given.state.envelope(key.seq) : std::nullopt;
+bool is_revoked_by_company(const KeyRecords& records, const KeyState& key) {
+    const std::optional<Envelope> last = key.revoked_at ? records.envelope(key.seq) : std::nullopt;
     return last && last->actor.kind == ActorKind::admin_key &&
            !last->request_id.starts_with(portal_request_prefix) &&
            !last->request_id.starts_with(leak_request_prefix);

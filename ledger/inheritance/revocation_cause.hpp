@@ -7,7 +7,7 @@ namespace keyledger { inline namespace ledger {
 
 // Whether an administrator chose to revoke the key. Its owner can have it revoked too: in the
 // portal, or by leaking its token. Reads the disk.
-bool is_revoked_by_company(const Circumstances& given, const KeyState& key);
+bool is_revoked_by_company(const KeyRecords& records, const KeyState& key);
 
 // The revocation of a key whose token was reported, marked where is_revoked_by_company() needs it.
 Draft revocation_for_leak(const Circumstances& given, const KeyState& key);

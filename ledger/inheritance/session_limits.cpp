@@ -5,6 +5,7 @@
 #include "ledger/policy/key_change.hpp"
 #include "ledger/policy/owner_bounds.hpp"
 #include "ledger/policy/spending.hpp"
+#include "ledger/policy/widening.hpp"
 #include "ledger/rules/restrictions.hpp"
 
 #include <utility>
@@ -25,8 +26,11 @@ bool has_smaller_terms(const auto& one, const auto& other) {
 
 void lower_session_limits(OwnerBounds& session, const KeyState& key, const Plans& plans) {
     const Plan* named = plans.find(session.plan);
-    const Plan* newer = plans.find_live(key.settings.plan);
-    if (named && newer && has_smaller_terms(newer->terms, named->terms)) session.plan = newer->slug;
+    const Plan* newer = plans.find(key.settings.plan);
+    if (named && newer &&
+        ((!newer->is_deleted && has_smaller_terms(newer->terms, named->terms)) ||
+         is_cap_widened(newer->scopes, named->scopes)))
+        session.plan = newer->slug;
     const bool has_other_plan = named && session.plan != key.settings.plan;
     const KeySettings granted = with_plan_limits(
         {.rate_limit = session.rate_limit, .quota = session.quota, .plan = session.plan}, plans);
@@ -39,13 +43,14 @@ void lower_session_limits(OwnerBounds& session, const KeyState& key, const Plans
 }
 
 // `key` has left the session's account.
-void lower_session_account(const Circumstances& given, OwnerBounds& session, const KeyState& key) {
-    const KeyState* named = given.state.key(*session.account);
-    const KeyState* newer = account_of(given.state, key);
+void lower_session_account(const KeyRecords& records, const Plans& plans, OwnerBounds& session,
+                           const KeyState& key) {
+    const KeyState* named = records.key(*session.account);
+    const KeyState* newer = account_of(records, key);
     if (!named || !newer || is_shared_account(*newer)) return;
-    const Plans& plans = plans_of(given, key.workspace);
     if (has_smaller_terms(with_plan_limits(newer->settings, plans),
-                          with_plan_limits(named->settings, plans)))
+                          with_plan_limits(named->settings, plans)) ||
+        is_cap_widened(newer->plan.scopes, named->plan.scopes))
         session.account = newer->id;
 }
 
@@ -80,13 +85,14 @@ void follow_account(KeySettings& key, const Environment* environment, const auto
 
 }  // namespace
 
-OwnerBounds session_after_downgrades(const Circumstances& given, std::span<const KeyState> owned) {
-    OwnerBounds session = *given.customer();
+OwnerBounds session_after_downgrades(const KeyRecords& records, const Plans& plans,
+                                     const Authority& caller, std::span<const KeyState> owned) {
+    OwnerBounds session = *caller.bound_owner;
     if (!session.names_limits() || session.opened_seq == 0) return session;
-    const LedgerMoment opened = opening_of(*given.authority);
+    const LedgerMoment opened = opening_of(caller);
     for (const KeyState& key : owned) {
-        if (key.seq < opened.seq || is_revoked_by_company(given, key)) continue;
-        const auto changes = given.state.changes_since(key.id, opened);
+        if (key.seq < opened.seq || is_revoked_by_company(records, key)) continue;
+        const auto changes = records.changes_since(key.id, opened);
         bool is_newer =
             !changes || (key.created_seq >= opened.seq && key.created_at >= opened.time);
         bool has_left = !changes;
@@ -94,8 +100,8 @@ OwnerBounds session_after_downgrades(const Circumstances& given, std::span<const
             is_newer = is_newer || (change.fact.changed & limit_settings) != 0;
             has_left = has_left || change.fact.before.account == session.account;
         }
-        if (is_newer) lower_session_limits(session, key, plans_of(given, key.workspace));
-        if (has_left && session.account) lower_session_account(given, session, key);
+        if (is_newer) lower_session_limits(session, key, plans);
+        if (has_left && session.account) lower_session_account(records, plans, session, key);
     }
     return session;
 }

@@ -10,7 +10,8 @@
 namespace keyledger { inline namespace ledger {
 
 // The caller's session, with the stricter terms that the owner's keys have got since it was opened.
-OwnerBounds session_after_downgrades(const Circumstances& given, std::span<const KeyState> owned);
+OwnerBounds session_after_downgrades(const KeyRecords& records, const Plans& plans,
+                                     const Authority& caller, std::span<const KeyState> owned);
 
 // Removes the limits that only repeat those of the key's account, as it is or was during the
 // session. They would hold the key back after an upgrade of the account.

@@ -216,7 +216,7 @@ Result<std::vector<Draft>> share_limits(const Circumstances& given, std::span<co
     if (limits.quota) carry_balance(given, *partner, *limits.quota, events);
     if (const auto& rate = partner->rate_limit())
         open_rate_window(given, *key.settings.account,
-                         given.state.rate_taken(partner->id, *rate, given.now), events);
+                         given.state.rate_taken({partner->id}, *rate, given.now), events);
     if (!partner->revoked_at) {
         const KeyChanged joined =
             difference(partner->settings, key.settings, bit_of(Setting::account));

@@ -2,6 +2,7 @@
 
 #include "ledger/inheritance/revocation_cause.hpp"
 #include "ledger/policy/spending.hpp"
+#include "ledger/policy/widening.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -29,14 +30,14 @@ KeyList last_ended(KeyList ended) {
 
 // The keys that a new one inherits from.
 struct Donors {
-    const Circumstances& given;
+    const KeyRecords& records;
     KeyList working{}, ended{};
     // A key that the company has revoked stands for an earlier plan, unless the company has left
     // the owner no other.
     bool has_later_plan = true;
 
     bool is_outdated(const KeyState& key) const {
-        return has_later_plan && is_revoked_by_company(given, key);
+        return has_later_plan && is_revoked_by_company(records, key);
     }
 
     // The key for which `rank` gives the least, the newest among equals. `rank` gives nothing for a
@@ -58,17 +59,17 @@ struct Donors {
 
 // An unrestricted key in one environment doesn't lift the restrictions of another: without a
 // working key in its own, a new key also inherits from those that ended last there.
-Donors donors_for(const Circumstances& given, std::span<const KeyState> owned,
+Donors donors_for(const KeyRecords& records, Timestamp now, std::span<const KeyState> owned,
                   const std::string& environment) {
-    Donors donors{given};
+    Donors donors{records};
     KeyList ended;
     for (const KeyState& key : owned)
-        (has_ended(key, given.now) ? ended : donors.working).push_back(&key);
+        (has_ended(key, now) ? ended : donors.working).push_back(&key);
     const auto is_elsewhere = [&](const KeyState* key) { return key->environment != environment; };
     if (!std::ranges::all_of(donors.working, is_elsewhere)) return donors;
     if (donors.working.empty() && !ended.empty()) {
         donors.ended = last_ended(ended);
-        donors.has_later_plan = !is_revoked_by_company(given, *donors.ended.front());
+        donors.has_later_plan = !is_revoked_by_company(records, *donors.ended.front());
     }
     std::erase_if(ended, is_elsewhere);
     std::ranges::copy(last_ended(std::move(ended)), std::back_inserter(donors.ended));
@@ -80,8 +81,30 @@ std::optional<double> rank_of(const std::optional<Limit>& limit) {
     return limit ? std::optional(allowance(*limit)) : std::nullopt;
 }
 
-// The plan comes with the strictest limits, unless the session names one: then only keys on that
-// plan pass on their exceptions to it.
+// Replaces `slug` if another donor's plan withholds one of its scopes. A limit can become the key's
+// own, but a cap on scopes can only come with its plan.
+void take_plan_with_fewest_scopes(const Donors& donors, const Plans& plans, std::string& slug) {
+    const Plan* plan = plans.find_live(slug);
+    if (!plan) return;
+    SharedList<std::string> cap = plan->scopes;
+    const auto last_capped = [&](bool only_narrower) {
+        return donors.strictest([&](const KeyState& one) {
+            const auto& own = one.plan.scopes;
+            const bool counts =
+                own && plans.find_live(one.settings.plan) &&
+                (!only_narrower || (is_cap_widened(own, cap) && !is_cap_widened(cap, own)));
+            return counts ? std::optional(-end_of(one).time_since_epoch()) : std::nullopt;
+        });
+    };
+    for (const KeyState* donor = last_capped(false); donor; donor = last_capped(true)) {
+        if (!is_cap_widened(donor->plan.scopes, cap)) continue;
+        slug = donor->settings.plan;
+        cap = donor->plan.scopes;
+    }
+}
+
+// The plan comes with the fewest scopes, or else the strictest limits. If the session names a plan,
+// only keys on that plan pass on their exceptions to it.
 void inherit_limits(const Donors& donors, const Plans& plans, const std::string& named_plan,
                     KeySettings& settings) {
     const auto strictest = [&](auto limit) {
@@ -102,6 +125,7 @@ void inherit_limits(const Donors& donors, const Plans& plans, const std::string&
         if (donor && settings.plan.empty() && plans.find_live(donor->settings.plan))
             settings.plan = donor->settings.plan;
     }
+    if (named_plan.empty()) take_plan_with_fewest_scopes(donors, plans, settings.plan);
     if (const KeyState* donor = by_quota ? by_quota : newest_with(&KeySettings::billing_anchor))
         settings.billing_anchor = donor->settings.billing_anchor;
     // A limit from another plan becomes the key's own.
@@ -116,17 +140,17 @@ void inherit_limits(const Donors& donors, const Plans& plans, const std::string&
 }
 
 // Only the company's accounts are inherited: shared_limits.hpp finds those of the server.
-std::optional<std::pair<double, double>> rank_of_account(const KeyState* account) {
+std::optional<std::tuple<double, double, bool>> rank_of_account(const KeyState* account) {
     if (!account || is_shared_account(*account)) return {};
     constexpr double unlimited = std::numeric_limits<double>::infinity();
-    return std::pair(rank_of(account->quota()).value_or(unlimited),
-                     rank_of(account->rate_limit()).value_or(unlimited));
+    return std::tuple(rank_of(account->quota()).value_or(unlimited),
+                      rank_of(account->rate_limit()).value_or(unlimited), !account->plan.scopes);
 }
 
 // An ended key passes on its account only if that is no looser, in any way, than the account that
 // the owner had last in that environment. A lower pace alone could free them from a used-up quota.
 Donors account_donors(Donors donors) {
-    const auto account = [&](const KeyState* key) { return account_of(donors.given.state, *key); };
+    const auto account = [&](const KeyState* key) { return account_of(donors.records, *key); };
     std::erase_if(donors.ended,
                   [&](const KeyState* key) { return !rank_of_account(account(key)); });
     std::ranges::sort(donors.ended, std::greater(),
@@ -140,7 +164,8 @@ Donors account_donors(Donors donors) {
     std::erase_if(donors.ended, [&](const KeyState* key) {
         return std::ranges::none_of(last_keys[key->environment], [&](const KeyState* last) {
             return is_within(account(key)->quota(), account(last)->quota()) &&
-                   is_within(account(key)->rate_limit(), account(last)->rate_limit());
+                   is_within(account(key)->rate_limit(), account(last)->rate_limit()) &&
+                   !is_cap_widened(account(last)->plan.scopes, account(key)->plan.scopes);
         });
     });
     return donors;
@@ -171,14 +196,35 @@ std::vector<std::string> inherited_origins(const Donors& donors) {
     return fewest == keys.end() ? std::vector<std::string>() : (*fewest)->settings.allowed_origins;
 }
 
+// A key can't take a deleted plan or a second account. Narrowing its own scopes instead wouldn't
+// do, because the owner's next key doesn't inherit those.
+bool keeps_scope_caps(const Donors& donors, const Plans& plans, const OwnerBounds& bounds,
+                      const Plan* plan, const KeyState* account) {
+    const auto if_escaped = [&](const KeyState& capped) {
+        const auto& cap = capped.plan.scopes;
+        const bool escapes = is_cap_widened(cap, plan ? plan->scopes : SharedList<std::string>()) &&
+                             (!account || is_cap_widened(cap, account->plan.scopes));
+        return escapes ? std::optional(0) : std::nullopt;
+    };
+    const auto by_plan = [&](const KeyState& one) {
+        return plans.find_live(one.settings.plan) ? std::nullopt : if_escaped(one);
+    };
+    const auto by_account = [&](const KeyState& one) {
+        const KeyState* other = account_of(donors.records, one);
+        return other && !other->is_closed() ? if_escaped(*other) : std::nullopt;
+    };
+    return (!bounds.plan.empty() || !donors.strictest(by_plan)) &&
+           (bounds.account || !account_donors(donors).strictest(by_account));
+}
+
 }  // namespace
 
-void inherit_from_owner(const Circumstances& given, const OwnerBounds& bounds,
-                        const OwnerRecords& owned, CreateKey& key) {
-    const Donors donors = donors_for(given, owned.keys, key.environment);
-    inherit_limits(donors, plans_of(given, key.workspace), bounds.plan, key.settings);
+bool inherit_from_owner(const KeyRecords& records, const Plans& plans, Timestamp now,
+                        const OwnerBounds& bounds, const OwnerRecords& owned, CreateKey& key) {
+    const Donors donors = donors_for(records, now, owned.keys, key.environment);
+    inherit_limits(donors, plans, bounds.plan, key.settings);
     const KeyState* by_account = account_donors(donors).strictest(
-        [&](const KeyState& one) { return rank_of_account(account_of(given.state, one)); });
+        [&](const KeyState& one) { return rank_of_account(account_of(records, one)); });
     if (by_account) key.settings.account = by_account->settings.account;
     const KeyState* by_ranges = donors.strictest([](const KeyState& one) {
         const std::vector<AddressRange>& ranges = one.settings.allowed_ranges;
@@ -195,12 +241,11 @@ void inherit_from_owner(const Circumstances& given, const OwnerBounds& bounds,
     const bool names_calendar = bounds.quota && bounds.quota->is_calendar();
     if (!bounds.billing_anchor.empty() && (has_plan || names_calendar))
         key.settings.billing_anchor = bounds.billing_anchor;
-    if (!has_plan) return;
+    const KeyState* account = key.settings.account ? records.key(*key.settings.account) : nullptr;
     // With two billing days, the key could still be empty when its account has been refilled.
-    if (key.settings.account && key.settings.billing_anchor.empty()) {
-        if (const KeyState* account = given.state.key(*key.settings.account))
-            key.settings.billing_anchor = account->settings.billing_anchor;
-    }
+    if (has_plan && account && key.settings.billing_anchor.empty())
+        key.settings.billing_anchor = account->settings.billing_anchor;
+    return keeps_scope_caps(donors, plans, bounds, plans.find(key.settings.plan), account);
 }
 
 }}  // namespace keyledger::ledger

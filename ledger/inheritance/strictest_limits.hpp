@@ -10,7 +10,8 @@ namespace keyledger { inline namespace ledger {
 // doesn't name, and for addresses and origins, the strictest among the owner's working keys counts,
 // and else that of the keys which ended last.
 // An account of the owner comes before those of their keys.
-void inherit_from_owner(const Circumstances& given, const OwnerBounds& bounds,
-                        const OwnerRecords& owned, CreateKey& key);
+// Returns false if `key` would still escape the `scopes` of a plan that caps those keys.
+bool inherit_from_owner(const KeyRecords& records, const Plans& plans, Timestamp now,
+                        const OwnerBounds& bounds, const OwnerRecords& owned, CreateKey& key);
 
 }}  // namespace keyledger::ledger

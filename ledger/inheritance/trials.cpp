@@ -54,7 +54,8 @@ std::optional<Trial> last_trial(const Circumstances& given, const WorkspaceState
 }
 
 bool outlasts_trial(const Circumstances& given, const KeyState& key, const Trial& trial) {
-    if (key.revoked_at && (key.seq < trial.seq || is_revoked_by_company(given, key))) return false;
+    if (key.revoked_at && (key.seq < trial.seq || is_revoked_by_company(given.state, key)))
+        return false;
     // A later key may have inherited an end that the company has brought forward since.
     return is_open_ended(*given.state.workspace(key.workspace), key) ||
            (key.created_seq < trial.key->created_seq && key.settings.expires_at > trial.end());

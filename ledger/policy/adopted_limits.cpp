@@ -4,6 +4,7 @@
 #include "ledger/policy/spending.hpp"
 #include "ledger/rules/restrictions.hpp"
 
+#include <algorithm>
 #include <optional>
 
 namespace keyledger { inline namespace ledger {
@@ -34,7 +35,10 @@ void yield_to_plan(const Plans& plans, std::uint32_t kept, KeySettings& settings
     const Plan* plan = plans.find_live(settings.plan);
     if (!plan) return;
     const PlanTerms& terms = plan->terms;
-    if (terms.quota && (kept & (bit_of(Setting::quota) | bit_of(Setting::quota_override))) == 0) {
+    const bool has_quota =
+        terms.quota ||
+        std::ranges::any_of(limits_on(plan->named_limits.all(), cost_meter), &NamedLimit::is_quota);
+    if (has_quota && (kept & (bit_of(Setting::quota) | bit_of(Setting::quota_override))) == 0) {
         settings.quota.reset();
         settings.quota_override.reset();
     }

@@ -170,7 +170,7 @@ private:
         if (!own.quota) own.billing_anchor.clear();
         resolve_plan(bare, workspace_.plans);
         // The rate limit of its environment must not take the place of a higher one.
-        const RateLimit* rest = KeyTerms(bare, workspace_.document, &customer_).rate;
+        const RateLimit* rest = KeyTerms(bare, workspace_.document, &customer_).rate();
         if (rest && key.rate_limit() && !customer_.plan.key_rate_limit &&
             !is_within(key.rate_limit(), std::optional(*rest)))
             own.rate_limit =

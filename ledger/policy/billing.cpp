@@ -1,6 +1,7 @@
 #include "ledger/policy/billing.hpp"
 
 #include "ledger/policy/customer_calendar.hpp"
+#include "ledger/policy/customer_meters.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/rules/billing_period.hpp"
 
@@ -42,6 +43,17 @@ void bill_customer(const Circumstances& given, const KeyState& customer, BilledU
                 credits);
 }
 
+// The last row is the customer's, and has room for all balances of one check or charge.
+void spend_meters(const Circumstances& given, const KeyState& key, const KeyState& customer,
+                  std::vector<UseRow>& rows) {
+    if (given.state.formats().agreed < meters_format) return;
+    CustomerMeters meters(given, customer, given.state.use(customer.id));
+    if (rows.front().count > 0) meters.read_nothing();
+    const bool is_free = rows.front().cost == 0 && terms_of(given.state, key).is_free;
+    meters.spend(rows.front(), is_free, rows.back());
+    meters.state(&rows.back());
+}
+
 }  // namespace
 
 void state_split(BilledUse& bill, std::uint64_t beyond_limit, std::int64_t credits) {
@@ -53,11 +65,14 @@ void state_split(BilledUse& bill, std::uint64_t beyond_limit, std::int64_t credi
 
 void append_bills(const Circumstances& given, const KeyId& payer, std::vector<UseRow> rows,
                   std::vector<Draft>& events) {
-    constexpr std::size_t bills_of_event_max = 100;
+    constexpr std::size_t bills_of_event_max = 100, meter_bytes_max = use_rows_bytes_max / 3;
     const KeyState* key = given.state.key(payer);
     UseRow chain;
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-        if (i % bills_of_event_max == 0) {
+    for (std::size_t i = 0, meter_bytes = 0; i < rows.size(); ++i) {
+        const std::size_t bytes = rows[i].meters->stored_bytes();
+        meter_bytes += bytes;
+        if (i % bills_of_event_max == 0 || meter_bytes > meter_bytes_max) {
+            meter_bytes = bytes;
             chain = row_after_drafts(given, payer, events);
             events.push_back(
                 {std::string(system_slug), {.kind = StreamKind::uses, .key = {}}, KeysUsed{}});
@@ -73,8 +88,10 @@ void append_bills(const Circumstances& given, const KeyId& payer, std::vector<Us
 
 void add_account_part(const Circumstances& given, const KeyState& key, std::vector<UseRow>& rows) {
     const std::uint64_t checks = rows.front().count, cost = rows.front().cost;
-    if (key.is_customer())
+    if (key.is_customer()) {
         bill_customer(given, key, rows.front().billed.emplace(BilledUse{.units = cost}));
+        spend_meters(given, key, key, rows);
+    }
     const KeyState* account = account_of(given.state, key);
     if (!account) return;
     const bool is_free_check = checks > 0 && cost == 0;
@@ -83,6 +100,7 @@ void add_account_part(const Circumstances& given, const KeyState& key, std::vect
     if (!account->is_customer()) return;
     rows.back().billed = {.environment = key.environment, .checks = checks, .units = cost};
     bill_customer(given, *account, *rows.back().billed);
+    spend_meters(given, key, *account, rows);
 }
 
 Timestamp window_start(const Circumstances& given, const KeyState& payer, const QuotaLimit& quota,

@@ -25,6 +25,10 @@ public:
     virtual std::optional<KeyId> account_at(const KeyId& id, Timestamp time) const = 0;
     // Likewise its quota, without regard to changes of its plan's terms.
     virtual std::optional<QuotaLimit> quota_at(const KeyId& id, Timestamp time) const = 0;
+    // The plan that a customer's next plan has replaced since that time, if one has.
+    virtual std::optional<std::string> plan_before_next(const KeyId&, Timestamp) const {
+        return {};
+    }
     // See projections/history/running_period.hpp.
     virtual std::optional<Timestamp> joined_start(const KeyId& id, Timestamp boundary) const = 0;
     // The events of the key's stream, oldest first; nothing if one is unreadable.

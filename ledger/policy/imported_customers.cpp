@@ -58,7 +58,8 @@ private:
     }
 
     Result<void> require_same(const KeySettings& known, const ImportedCustomer& brought) const {
-        constexpr std::uint32_t terms = limit_settings | bit_of(Setting::expires_at);
+        constexpr std::uint32_t terms =
+            limit_settings | named_limit_settings | bit_of(Setting::expires_at);
         const KeySettings wanted = TRY(with_terms(known, brought));
         if (difference(known, wanted, terms).changed == 0) return {};
         return Rejection{Refusal::customer_differs};

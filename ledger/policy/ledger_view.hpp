@@ -7,7 +7,9 @@
 #include "ledger/rules/command.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/judge.hpp"
+#include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/ledger_state.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
 #include "ledger/rules/quota_lease.hpp"
 #include "ledger/rules/rejection.hpp"
@@ -81,17 +83,15 @@ public:
     // The run's lease that a change of the quota's windows has ended, while its units count on in
     // the new window. Only the leader that made the change knows it.
     virtual const QuotaLease* carried_lease(const KeyId&, const LeaseTag&) const { return nullptr; }
-    // Whether the key's rate window has room at `now`; and takes one place in it if it has. The
-    // window is shared with checks that need no event, so that room seen may be gone when it is
-    // taken.
-    virtual bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const = 0;
-    virtual bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) = 0;
-    // How many places are taken, up to the limit.
-    virtual std::uint32_t rate_taken(const KeyId& id, const RateLimit& limit, Timestamp now) const {
-        return rate_open(id, limit, now) ? 0 : limit.limit;
-    }
+    // How many places of the rate window are taken at `now`, up to the limit. The window is shared
+    // with checks that need no event, so room that was seen may be gone when it is taken.
+    virtual std::uint32_t rate_taken(const RateId& id, const RateLimit& limit,
+                                     Timestamp now) const = 0;
+    // Takes `weight` places if they fit.
+    virtual bool take_rate(const RateId& id, const RateLimit& limit, Timestamp now,
+                           std::uint32_t weight) = 0;
     // Undoes take_rate, if another limit then denies the check.
-    virtual void return_rate(const KeyId&, const RateLimit&, Timestamp) {}
+    virtual void return_rate(const RateId&, const RateLimit&, Timestamp, std::uint32_t) {}
     // See ledger/values/calendar.hpp. Nothing if the zone is unknown here; then UTC is used.
     virtual std::optional<Timestamp> end_in_calendar(const QuotaLimit&, Timestamp) const {
         return {};
@@ -115,14 +115,40 @@ struct DigestResult {
     friend bool operator==(const DigestResult&, const DigestResult&) = default;
 };
 
+// What a check has left of a limit.
+struct LimitLeft {
+    Limit which = Limit::named;
+    QuotaStanding standing{};  // all but named quotas have only a `balance`
+    // Of a named limit. Both must match, since the node that asked may know another plan.
+    std::string name{};
+    std::uint64_t counter = 0;
+    friend bool operator==(const LimitLeft&, const LimitLeft&) = default;
+};
+
 // What UseKey came to. A use that is not valid causes no event: its caller counts it.
 struct UseVerdict {
     Outcome outcome = Outcome::unknown;
     std::optional<KeyId> key;
     std::uint32_t secret_version = 0;
-    std::int64_t quota_remaining = 0;    // after it, of a key that has a quota
-    std::int64_t account_remaining = 0;  // likewise, of its account
-    Limit exceeded = Limit::none;        // which one denied it
+    std::vector<LimitLeft> limits{};  // its quotas and named rates, as in KeyTerms::each_limit()
+    Limit exceeded = Limit::none;     // which one denied it
+    std::string exceeded_name{};      // if that is Limit::named
+
+    // A denial without a limit: UseKey::assumed_meters was wrong, so nothing could be decided.
+    bool is_outdated() const { return exceeded == Limit::named && exceeded_name.empty(); }
+    void deny_as_outdated() {
+        outcome = Outcome::quota_exceeded;
+        exceeded = Limit::named;
+    }
+    // Of the key's or the account's `quota`. Nodes send 0 for none, so 0 isn't listed.
+    std::int64_t remaining(Limit which) const {
+        for (const LimitLeft& left : limits)
+            if (left.which == which) return left.standing.balance;
+        return 0;
+    }
+    void add_remaining(Limit which, std::int64_t units) {
+        if (units != 0) limits.push_back({which, {.balance = units}});
+    }
     friend bool operator==(const UseVerdict&, const UseVerdict&) = default;
 };
 

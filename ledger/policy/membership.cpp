@@ -3,6 +3,7 @@
 #include "ledger/base/sha256.hpp"
 #include "ledger/base/unicode.hpp"
 #include "ledger/policy/imported_customers.hpp"
+#include "ledger/policy/named_terms.hpp"
 #include "ledger/policy/spending.hpp"
 
 #include <algorithm>
@@ -24,11 +25,14 @@ public:
     }
 
     Result<void> check(Draft& event) {
-        if (auto* created = std::get_if<KeyCreated>(&event.body))
-            return check_new(event.workspace, *created);
+        if (auto* created = std::get_if<KeyCreated>(&event.body)) {
+            TRY(check_new(event.workspace, *created));
+            return check_plan(event.workspace, created->settings.plan);
+        }
         auto* changed = std::get_if<KeyChanged>(&event.body);
         const KeyState* key = changed ? given_.state.key(changed->key) : nullptr;
         if (!key) return {};
+        if (!key->is_customer()) TRY(check_plan(event.workspace, changed->after.plan));
         return key->is_account() ? check_account(*key, *changed) : check_key(*key, *changed);
     }
 
@@ -49,6 +53,10 @@ private:
     Result<void> require_no_customer(const std::string& slug, const std::string& owner) const {
         if (!given_.state.customer(slug, tidied(owner))) return {};
         return Rejection{Refusal::customer_exists, "/owner"};
+    }
+
+    Result<void> check_plan(const std::string& slug, const std::string& plan) const {
+        return plan.empty() ? Result<void>() : require_plan_for_keys(plans_of(given_, slug), plan);
     }
 
     Result<void> check_new(const std::string& slug, KeyCreated& created) {

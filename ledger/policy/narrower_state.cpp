@@ -1,5 +1,6 @@
 #include "ledger/policy/narrower_state.hpp"
 
+#include "ledger/policy/widening.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/rules/restrictions.hpp"
 #include "ledger/values/scope.hpp"
@@ -102,6 +103,21 @@ void narrow_to(WorkspaceDocument& workspace, const WorkspaceDocument& bound) {
     if (workspace.on_stale == OnStale::serve) lower_to(workspace.stale_for, bound.stale_for);
     // A missing lifetime turns derived tokens off, and compares as the shortest.
     workspace.max_token_lifetime = std::min(workspace.max_token_lifetime, bound.max_token_lifetime);
+}
+
+void narrow_to(WorkspaceState& workspace, const WorkspaceState& bound) {
+    narrow_to(workspace.document, bound.document);
+    std::vector<Plan> plans(workspace.plans.all().begin(), workspace.plans.all().end());
+    for (Plan& plan : plans) {
+        const Plan* other = bound.plans.find(plan.slug);
+        if (!other || !other->scopes) continue;
+        auto& own = plan.terms.scopes;
+        if (!own)
+            own = other->terms.scopes;
+        else if (is_widened(*other->terms.scopes, *own))
+            own = common_scopes(*own, other->scopes.all());
+    }
+    workspace.plans = Plans(std::move(plans));
 }
 
 }}  // namespace keyledger::ledger

@@ -11,5 +11,7 @@ namespace keyledger { inline namespace ledger {
 // both allow, the key is suspended.
 void narrow_to(KeyState& key, const WorkspaceDocument& workspace, const KeyState& bound);
 void narrow_to(WorkspaceDocument& workspace, const WorkspaceDocument& bound);
+// Its document, and the scopes of its plans.
+void narrow_to(WorkspaceState& workspace, const WorkspaceState& bound);
 
 }}  // namespace keyledger::ledger

@@ -47,6 +47,15 @@ Result<void> require_portal_fields(const Circumstances& given, const CreateKey& 
     return {};
 }
 
+Result<void> require_portal_caps(const Circumstances& given, const SetCustomer& command) {
+    const OwnerBounds& bounds = *given.customer();
+    const WorkspaceDocument* workspace = TRY(workspace_of(given, command.workspace));
+    return require_right(bounds.may_set_caps && reaches_whole_bill(bounds, *workspace) &&
+                         command.owner == bounds.owner &&
+                         command.mode == SetCustomer::Mode::update &&
+                         command.changed == bit_of(Setting::overage_caps));
+}
+
 }  // namespace
 
 Result<void> require_portal_command(const Circumstances& given, const Command& command) {
@@ -63,6 +72,7 @@ Result<void> require_portal_command(const Circumstances& given, const Command& c
                 TRY(require_right(change.changed == bit_of(Setting::allowed_origins)));
                 return require_portal_origins(given, change.settings.allowed_origins);
             },
+            [&](const SetCustomer& set) { return require_portal_caps(given, set); },
             [&](const RevokeKey&) { return require_right(bounds.may_revoke); },
             [](const auto&) { return require_right(false); },
         },

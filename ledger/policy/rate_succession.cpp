@@ -26,10 +26,11 @@ std::uint32_t places_to_continue(const Circumstances& given, std::span<const Key
             lines, [&](const KeyLine& line) { return has_ended_before(*line.newest, next); });
     };
     for (const KeyState& other : owned) {
-        const RateLimit* its = end_of(other) < start ? nullptr : terms_of(given.state, other).rate;
+        const RateLimit* its =
+            end_of(other) < start ? nullptr : terms_of(given.state, other).rate();
         if (!its || its->window != rate.window) continue;
         if (*its != rate && other.environment != key.environment) continue;
-        std::uint32_t places = given.state.rate_taken(other.id, rate, given.now);
+        std::uint32_t places = given.state.rate_taken({other.id}, rate, given.now);
         const auto line = other.created_at < start ? lines.end() : line_before(other);
         if (line != lines.end()) {
             places = std::max(places, line->places);  // other nodes report a moment later
@@ -45,7 +46,7 @@ std::uint32_t places_to_continue(const Circumstances& given, std::span<const Key
 void continue_rate_window(const Circumstances& given, std::span<const KeyState> owned,
                           std::size_t created, std::vector<Draft>& events) {
     const KeyState key = key_created_by(given, events[created]);
-    const RateLimit* rate = terms_of(given.state, key).rate;
+    const RateLimit* rate = terms_of(given.state, key).rate();
     const KeyState* account = account_of(given.state, key);
     if (!rate || (account && is_within(account->rate_limit(), std::optional(*rate)))) return;
     const std::uint32_t places = places_to_continue(given, owned, key, *rate);

@@ -2,6 +2,7 @@
 
 #include "ledger/policy/billing.hpp"
 #include "ledger/policy/customer_calendar.hpp"
+#include "ledger/policy/customer_meters.hpp"
 #include "ledger/policy/key_change.hpp"
 #include "ledger/policy/settlement.hpp"
 #include "ledger/policy/spending.hpp"
@@ -106,7 +107,8 @@ public:
     // For the event to state.
     std::uint64_t debt_to_rest() const { return never_resets(before_) ? debt_of(use_) : 0; }
 
-    void append_balance(std::vector<Draft>& events) {
+    // `overage` is what a named quota on `cost` has left open.
+    void append_balance(std::uint64_t overage, std::vector<Draft>& events) {
         const KeyUse replayed = use_;
         if (is_over()) {
             // A plan's event states no end for a calendar of the key's own.
@@ -115,7 +117,7 @@ public:
         }
         const std::uint64_t resting = set_resting_debt_aside();
         const bool drops = has_old_excess();
-        std::uint64_t debt = drops ? 0 : debt_of(use_);
+        std::uint64_t debt = std::max(drops ? 0 : debt_of(use_), std::min(overage, inside_.unpaid));
         const std::uint64_t credits = credits_of(use_);
         std::uint64_t paid = drops ? 0 : credits_spent_of(use_);  // what a refund can return
         if (key_.is_customer() || (counts_all_ && before_)) paid = inside_.from_credits;
@@ -226,6 +228,11 @@ private:
     UnitsAnswer inside_;
 };
 
+std::uint64_t open_named_overage(const KeyUse& use, Timestamp now) {
+    const MeterCount* main = main_count_on(use, cost_meter);
+    return main && !main->has_ended(now) ? main->overage : 0;
+}
+
 bool states_balances(const Circumstances& given) {
     return given.state.formats().agreed >= split_format;
 }
@@ -279,7 +286,7 @@ void recount_changed_key(const Circumstances& given, std::size_t place,
     if (!recount.is_needed()) return;
     if (states_balances(given) && !is_balance_drafted(key->id, events)) {
         changed.resting_debt = recount.debt_to_rest();
-        return recount.append_balance(events);
+        return recount.append_balance(open_named_overage(use, given.now), events);
     }
     if (recount.must_close_window()) changed.window = 0;
     recount.append_lease(events);
@@ -287,7 +294,7 @@ void recount_changed_key(const Circumstances& given, std::size_t place,
 
 // A plan's event can't speak of a single key, so one of the key's own may follow it.
 void recount_after_plan(const Circumstances& given, const KeyState& key, const QuotaChange& change,
-                        const KeyUse& use, std::vector<Draft>& events) {
+                        const KeyUse& use, std::uint64_t overage, std::vector<Draft>& events) {
     if (!gives_new_windows(change))
         return pay_customers_debt(given, &key, change.after, use, events);
     const Timestamp start = window_start(given, key, *change.after, given.now);
@@ -299,7 +306,7 @@ void recount_after_plan(const Circumstances& given, const KeyState& key, const Q
     if (states_balances(given)) {
         own.resting_debt = recount.debt_to_rest();
         if (own.resting_debt > 0) events.push_back(on_key_stream(key, std::move(own)));
-        return recount.append_balance(events);
+        return recount.append_balance(overage, events);
     }
     own.plan_quota_before = change.before;
     own.plan_quota_after = change.after;
@@ -315,7 +322,13 @@ void recount_plan_user(const Circumstances& given, const KeyState& key, const Pl
                        quota_under(set.after, key.settings)};
     // The limit may have changed again before a late recount.
     if (change.after && seq < given.state.next_seq()) change.after->limit = key.quota()->limit;
-    recount_after_plan(given, key, change, use, events);
+    std::uint64_t overage = open_named_overage(use, given.now);
+    if (seq < given.state.next_seq() && key.is_customer() && !main_count_on(use, cost_meter)) {
+        for (const NamedLimit& former : named_limits_under(set.before, key.settings))
+            if (former.is_main && former.meter == cost_meter)
+                overage = overage_left_by(given, key, former.allowance, time);
+    }
+    recount_after_plan(given, key, change, use, overage, events);
     if (!key.settings.next_plan_at || is_next_plan_due(key, given.now)) return;
     KeySettings later = key.settings;
     later.next_plan_at =
@@ -332,7 +345,7 @@ void recount_plan(const Circumstances& given, const std::string& workspace, cons
                   std::vector<Draft>& events) {
     if (!moves_windows(set)) return;
     // A small plan gets no later recount, so its closed and shared accounts must fit in too.
-    const auto [keys, accounts] = given.state.plan_users(workspace, set.slug);
+    const auto [keys, accounts, customers] = given.state.plan_users(workspace, set.slug);
     const std::int64_t most =
         recounts_per_command_max * (keys + accounts > recounts_per_command_max ? 1 : 10);
     std::vector<KeyId> users;
@@ -347,6 +360,35 @@ void recount_plan(const Circumstances& given, const std::string& workspace, cons
         evolve(use, key, set, given.now);
         recount_plan_user(given, key, set, given.state.next_seq(), given.now, use, events);
     }
+}
+
+void recount_quotas(const Circumstances& given, std::vector<Draft>& events) {
+    if (given.state.formats().agreed < quota_leases_format) return;
+    const Command& command = given.submission.command;
+    const std::size_t drafted = events.size();
+    for (std::size_t i = 0; i < drafted; ++i) {
+        if (std::holds_alternative<KeyChanged>(events[i].body)) {
+            if (!std::holds_alternative<RecountPlanUsers>(command))
+                recount_changed_key(given, i, events);
+        } else if (auto* credited = std::get_if<KeyCredited>(&events[i].body)) {
+            state_paid_debt(given, *credited);
+        } else if (std::holds_alternative<PlanSet>(events[i].body)) {
+            const Draft event = events[i];  // appending moves the original
+            recount_plan(given, event.workspace, std::get<PlanSet>(event.body), events);
+        }
+    }
+    const auto* credit = std::get_if<CreditKey>(&command);
+    if (drafted == 0 || !(credit || std::holds_alternative<ReturnQuota>(command) ||
+                          std::holds_alternative<ReclaimQuota>(command)))
+        return;
+    if (credit && !std::get<KeyCredited>(events[0].body).meter.empty()) return;
+    const KeyState* payer = given.state.key(credit ? credit->key : *key_of_lease(events[0].body));
+    KeyUse use = given.state.use(payer->id);
+    for (const Draft& event : events) {
+        if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) evolve(use, *leased);
+        if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) evolve(use, *returned);
+    }
+    pay_customers_debt(given, payer, payer->quota(), use, events, credit ? credit->units : 0);
 }
 
 }  // namespace
@@ -381,31 +423,8 @@ bool raises_limit(const PlanSet& set) {
 }
 
 void append_recounts(const Circumstances& given, std::vector<Draft>& events) {
-    if (given.state.formats().agreed < quota_leases_format) return;
-    const Command& command = given.submission.command;
-    const std::size_t drafted = events.size();
-    for (std::size_t i = 0; i < drafted; ++i) {
-        if (std::holds_alternative<KeyChanged>(events[i].body)) {
-            if (!std::holds_alternative<RecountPlanUsers>(command))
-                recount_changed_key(given, i, events);
-        } else if (auto* credited = std::get_if<KeyCredited>(&events[i].body)) {
-            state_paid_debt(given, *credited);
-        } else if (std::holds_alternative<PlanSet>(events[i].body)) {
-            const Draft event = events[i];  // appending moves the original
-            recount_plan(given, event.workspace, std::get<PlanSet>(event.body), events);
-        }
-    }
-    const auto* credit = std::get_if<CreditKey>(&command);
-    if (drafted == 0 || !(credit || std::holds_alternative<ReturnQuota>(command) ||
-                          std::holds_alternative<ReclaimQuota>(command)))
-        return;
-    const KeyState* payer = given.state.key(credit ? credit->key : *key_of_lease(events[0].body));
-    KeyUse use = given.state.use(payer->id);
-    for (const Draft& event : events) {
-        if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) evolve(use, *leased);
-        if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) evolve(use, *returned);
-    }
-    pay_customers_debt(given, payer, payer->quota(), use, events, credit ? credit->units : 0);
+    recount_quotas(given, events);
+    settle_meters(given, events);
 }
 
 std::vector<Draft> late_recounts(const Circumstances& given, const RecountPlanUsers& command) {

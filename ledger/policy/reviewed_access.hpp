@@ -24,6 +24,7 @@ public:
 private:
     KeyState key_;        // with the limits and the standing in force
     KeySettings shared_;  // the limits of its account
+    SharedList<NamedLimit> named_limits_;
     std::vector<std::string> granted_;
     std::vector<AdminGrant> grants_;
 };

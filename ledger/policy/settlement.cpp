@@ -43,6 +43,12 @@ Settlement::Settlement(const Circumstances& given, const KeyState& payer,
     previous_start_ =
         window_start(given, payer, billing_calendar(payer), period_start_ - Duration(1));
     cuts_ = {window_start_, period_start_, previous_start_};
+    for (const NamedLimit& limit : limits_on(payer.named_limits(), cost_meter)) {
+        const QuotaLimit& named = limit.allowance;
+        if (!limit.is_quota()) continue;
+        named_starts_.push_back(quota_window_start(named, given.now, calendar_of(given, named)));
+        cuts_.push_back(named_starts_.back());
+    }
 }
 
 LotList Settlement::ask(const LotFilter& filter, std::uint64_t enough, Timestamp since) {
@@ -76,9 +82,14 @@ std::uint64_t Settlement::find(LotFilter filter, std::uint64_t enough, Timestamp
     return found_.sum(filter_, enough);
 }
 
-// An exact check has no overage. Its credits may have gone back with another refund.
+// An exact check has overage only under a named quota, which may have paid it since. Its credits
+// may have gone back with another refund.
 void Settlement::find(const UseRow& charged) {
     const BilledUse& bill = *charged.billed;
+    if (bill.overage > 0 || !named_starts_.empty()) {
+        find({bill.environment, {}, charged.first}, charged.cost, charged.first);
+        return;
+    }
     auto credits = static_cast<std::uint64_t>(bill.from_credits);
     enough_ = charged.cost;
     if (is_counting_ && charged.first >= window_start_) {
@@ -237,6 +248,8 @@ Timestamp Settlement::start_of_equals(const Lot& lot) const {
         if (one.seq == new_period_mark) period = std::max(period, one.time);
     for (const Timestamp time : {window_start_, period_start_, period})
         if (time <= lot.last) start = std::max(start, time);
+    for (const Timestamp time : named_starts_)
+        if (time <= lot.last) start = std::max(start, time);
     return start;
 }
 
@@ -362,6 +375,7 @@ void Settlement::merge_changes() {
                              floor<std::chrono::hours>(given_.now),
                              floor<std::chrono::minutes>(given_.now)};
     for (const QuotaChange& one : quota_changes_) cuts.insert(one.time);
+    cuts.insert(named_starts_.begin(), named_starts_.end());
     // Payments come first, because a unit may be refunded after it has taken one over. Refunds go
     // from the newest on, so that a statement doesn't take a removed day's units for later ones.
     // A unit may also go from overage to credits, and from there to the plan.

@@ -83,7 +83,8 @@ private:
     KeyUse use_;
     bool is_counting_;  // a window is open
     Timestamp window_start_{}, period_start_{}, previous_start_{};
-    std::vector<Timestamp> cuts_;  // as in UnitsQuestion
+    std::vector<Timestamp> named_starts_;  // of the windows of named quotas on `cost`
+    std::vector<Timestamp> cuts_;          // as in UnitsQuestion
     std::vector<QuotaChange> quota_changes_;
     LotFilter filter_;
     std::uint64_t enough_ = 0, returned_credits_ = 0, refunded_late_ = 0;

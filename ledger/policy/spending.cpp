@@ -4,7 +4,6 @@
 #include "ledger/values/calendar.hpp"
 
 #include <algorithm>
-#include <array>
 #include <span>
 #include <string>
 #include <utility>
@@ -13,14 +12,67 @@ namespace keyledger { inline namespace ledger {
 
 namespace {
 
-Limit quota_without_room(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost) {
-    const auto lacks_units = [&](const KeyState* payer, const QuotaLimit* quota) {
-        if (!quota) return false;
-        const KeyUse use = given.state.use(payer->id);
-        return std::cmp_greater(cost, quota_remaining(*quota, use, given.now));
-    };
-    if (lacks_units(terms.key, terms.quota)) return Limit::quota;
-    return lacks_units(terms.account, terms.account_quota) ? Limit::account_quota : Limit::none;
+struct JudgedLimit : AppliedLimit {
+    QuotaStanding standing{};
+
+    bool lacks_room() const {
+        const std::int64_t room = named && quota ? standing.room(*named) : standing.balance;
+        return !is_paid && std::cmp_greater(units, room);
+    }
+};
+
+// In a buffer of this thread.
+std::span<JudgedLimit> judged_limits(const Circumstances& given, const KeyTerms& terms,
+                                     const UseKey& check) {
+    thread_local std::vector<JudgedLimit> limits;
+    limits.clear();
+    terms.each_limit({check.cost, check.meters, check.is_further, check.paid_meters},
+                     [](const AppliedLimit& limit) { limits.push_back({limit}); });
+    for (JudgedLimit& limit : limits) {
+        if (const RateLimit* rate = limit.rate) {
+            limit.standing.balance =
+                rate->limit - given.state.rate_taken(terms.rate_id(limit), *rate, given.now);
+            continue;
+        }
+        const KeyUse use = given.state.use(terms.holder(limit).id);
+        if (limit.named)
+            limit.standing = standing_of(*limit.named, use, given.now);
+        else
+            limit.standing.balance = quota_remaining(*limit.quota, use, given.now);
+    }
+    return limits;
+}
+
+const JudgedLimit* first_without_room(std::span<const JudgedLimit> limits) {
+    const JudgedLimit* first = nullptr;
+    for (const JudgedLimit& limit : limits)
+        if (limit.lacks_room() && (!first || (limit.rate && first->quota))) first = &limit;
+    return first;
+}
+
+// Other threads count in the same windows, so it returns one whose room is gone by now.
+const JudgedLimit* take_all_rates(const Circumstances& given, const KeyTerms& terms,
+                                  std::span<const JudgedLimit> limits) {
+    LedgerView& state = given.state;
+    for (const JudgedLimit& limit : limits) {
+        if (!limit.rate || limit.units == 0 ||
+            state.take_rate(terms.rate_id(limit), *limit.rate, given.now, limit.weight()))
+            continue;
+        for (const JudgedLimit& taken : std::span(limits.data(), &limit))
+            if (taken.rate)
+                state.return_rate(terms.rate_id(taken), *taken.rate, given.now, taken.weight());
+        return &limit;
+    }
+    return nullptr;
+}
+
+void list_in_verdict(std::span<const JudgedLimit> limits, UseVerdict& verdict) {
+    for (const JudgedLimit& limit : limits) {
+        if (const NamedLimit* named = limit.named)
+            verdict.limits.push_back({Limit::named, limit.standing, named->name, named->counter});
+        else if (limit.quota)
+            verdict.add_remaining(limit.which, limit.standing.balance);
+    }
 }
 
 }  // namespace
@@ -30,7 +82,7 @@ bool has_suspended_account(const LedgerView& state, const KeySettings& key) {
     return account && account->suspended_at;
 }
 
-const KeyState* account_of(const LedgerView& state, const KeyState& key) {
+const KeyState* account_of(const KeyRecords& state, const KeyState& key) {
     return key.settings.account ? state.key(*key.settings.account) : nullptr;
 }
 
@@ -52,31 +104,30 @@ std::int64_t current_window(const Circumstances& given, const QuotaLimit& quota,
     return calendar_window_end(last_window, given.now, end_after)->time_since_epoch().count();
 }
 
-Limit admit_check(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost) {
-    struct Window {
-        KeyId id;
-        const RateLimit* rate;
-        Limit name;
-    };
-    const std::array windows{Window{terms.key->id, terms.rate, Limit::rate},
-                             Window{burst_id(terms.key->id), terms.burst, Limit::rate},
-                             Window{terms.payer().id, terms.account_rate, Limit::account_rate}};
-    LedgerView& state = given.state;
-    for (const auto& [id, rate, name] : windows)
-        if (rate && !state.rate_open(id, *rate, given.now)) return name;
-    if (const Limit full = quota_without_room(given, terms, cost); full != Limit::none) return full;
-    // Other threads count in the same windows, so the room may be gone by now.
-    for (const Window& window : windows) {
-        if (!window.rate || state.take_rate(window.id, *window.rate, given.now)) continue;
-        for (const Window& taken : std::span(windows.data(), &window))
-            if (taken.rate) state.return_rate(taken.id, *taken.rate, given.now);
-        return window.name;
+void admit_check(const Circumstances& given, const KeyTerms& terms, const UseKey& check,
+                 UseVerdict& verdict) {
+    if (verdict.outcome != Outcome::valid) return list_limits(given, terms, check, verdict);
+    const std::span<JudgedLimit> limits = judged_limits(given, terms, check);
+    const JudgedLimit* full = first_without_room(limits);
+    if (!full) full = take_all_rates(given, terms, limits);
+    if (full) {
+        verdict.outcome = full->denial();
+        verdict.exceeded = full->which;
+        if (full->named) verdict.exceeded_name = full->named->name;
+    } else {
+        for (JudgedLimit& limit : limits) {
+            if (limit.named && limit.quota)
+                limit.standing.take(limit.units);
+            else
+                limit.standing.balance -= static_cast<std::int64_t>(limit.units);
+        }
     }
-    return Limit::none;
+    list_in_verdict(limits, verdict);
 }
 
-Limit admit_further_check(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost) {
-    return cost == 0 ? Limit::none : quota_without_room(given, terms, cost);
+void list_limits(const Circumstances& given, const KeyTerms& terms, const UseKey& check,
+                 UseVerdict& verdict) {
+    list_in_verdict(judged_limits(given, terms, check), verdict);
 }
 
 UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64_t cost) {

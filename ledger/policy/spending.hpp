@@ -10,7 +10,7 @@
 namespace keyledger { inline namespace ledger {
 
 // Null if the key has none.
-const KeyState* account_of(const LedgerView& state, const KeyState& key);
+const KeyState* account_of(const KeyRecords& state, const KeyState& key);
 KeyTerms terms_of(const LedgerView& state, const KeyState& key);
 bool has_suspended_account(const LedgerView& state, const KeySettings& key);
 
@@ -22,11 +22,13 @@ CalendarLookup calendar_of(const Circumstances& given, const QuotaLimit& quota);
 std::int64_t current_window(const Circumstances& given, const QuotaLimit& quota,
                             std::int64_t last_window);
 
-// Takes a place in each rate window if every limit of the key and its account has room for a check
-// of that cost. Otherwise takes nothing, and returns the first limit that has none.
-Limit admit_check(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost);
-// For a request that has passed a check already: only quotas count, and only if it costs more.
-Limit admit_further_check(const Circumstances& given, const KeyTerms& terms, std::uint64_t cost);
+// For a verdict that is valid so far: takes the check's places in all rate windows if every limit
+// has room, and otherwise takes nothing and denies it. It lists what is left after the check.
+void admit_check(const Circumstances& given, const KeyTerms& terms, const UseKey& check,
+                 UseVerdict& verdict);
+// Only lists what is left.
+void list_limits(const Circumstances& given, const KeyTerms& terms, const UseKey& check,
+                 UseVerdict& verdict);
 
 // A row that takes `cost` from the quota of a key or account, and counts no check.
 UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64_t cost);

@@ -1,6 +1,7 @@
 #include "ledger/policy/terms.hpp"
 
 #include "ledger/policy/customer_calendar.hpp"
+#include "ledger/policy/named_terms.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/values/calendar.hpp"
@@ -92,6 +93,7 @@ Result<void> settle_terms(const Circumstances& given, std::string_view workspace
         after.quota_override = override_of(*after.quota);
     after.quota.reset();
     settle_billing_day(plans, after);
+    TRY(require_valid_own_terms(given, *given.state.workspace(workspace), before, after));
     return schedule_next_plan(given, workspace, before, after);
 }
 

@@ -9,7 +9,8 @@ namespace keyledger { inline namespace ledger {
 
 // Brings `after` into the form that is stored. `before` is empty for a new key or account.
 //  - A billing anchor that is a time becomes its day in the quota's time zone.
-//  - A customer has only a `quota_override`, and their next plan gets its time.
+//  - A customer has only a `quota_override`, and their next plan gets its time. Their named
+//    limits and caps are checked.
 //  - Others have only a whole `quota`, with the plan's window and the billing day copied into it.
 Result<void> settle_terms(const Circumstances& given, std::string_view workspace,
                           const KeySettings& before, KeySettings& after);

@@ -12,6 +12,10 @@ bool is_widened(const std::vector<std::string>& scopes, const std::vector<std::s
     return !std::ranges::all_of(after, [&](const std::string& one) { return covers(scopes, one); });
 }
 
+bool is_cap_widened(const SharedList<std::string>& cap, const SharedList<std::string>& after) {
+    return cap && (after ? is_widened(*cap.get(), *after.get()) : !covers(cap.all(), "*"));
+}
+
 bool is_widened(const KeySettings& before, const KeySettings& after) {
     // Callers resolve a key's account and plan. Keys of `system` have neither.
     static_assert(restricting_settings < 2 * bit_of(Setting::plan),

@@ -14,6 +14,8 @@ namespace keyledger { inline namespace ledger {
 inline constexpr Digest no_group_token{};
 
 bool is_widened(const std::vector<std::string>& scopes, const std::vector<std::string>& after);
+// For the `scopes` of plans, where no list means no cap.
+bool is_cap_widened(const SharedList<std::string>& cap, const SharedList<std::string>& after);
 bool is_widened(const KeySettings& before, const KeySettings& after);
 // The document can let anybody in. So every change counts, except turning sign-on off, removing
 // issuers, and having more keys watched.

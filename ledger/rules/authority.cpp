@@ -148,6 +148,22 @@ std::optional<OutOfBounds> out_of_bounds(const OwnerBounds& bounds,
     return {};
 }
 
+bool reaches_whole_environment(const OwnerBounds& bounds, const std::string& name) {
+    return !bounds.account &&
+           (bounds.resources.empty() ||
+            std::ranges::count(bounds.resources, std::optional<Resource>()) > 0) &&
+           (bounds.environments.empty() || std::ranges::count(bounds.environments, name) > 0);
+}
+
+bool reaches_whole_bill(const OwnerBounds& bounds, const WorkspaceDocument& workspace) {
+    const auto is_reached = [&](const Environment& one) {
+        return reaches_whole_environment(bounds, one.name);
+    };
+    const auto is_covered = [&](const Environment& one) { return one.is_free || is_reached(one); };
+    return std::ranges::any_of(workspace.environments, is_reached) &&
+           std::ranges::all_of(workspace.environments, is_covered);
+}
+
 Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace,
                const KeyState& key) {
     const std::optional<OwnerBounds>& bounds = authority.bound_owner;

@@ -28,6 +28,7 @@ inline constexpr Duration portal_session_lasts_max = std::chrono::hours(1);
 struct OwnerBounds {
     std::string owner;  // as tidied() spells it
     bool may_create = true, may_rotate = true, may_revoke = true, may_set_origins = false;
+    bool may_set_caps = false;        // on their overage
     std::vector<std::string> scopes;  // of each key
     std::vector<std::string> environments;
     std::vector<std::optional<Resource>> resources;  // what keys are bound to
@@ -155,6 +156,11 @@ std::optional<OutOfBounds> out_of_bounds(const OwnerBounds& bounds,
                                          const std::string& environment,
                                          const std::optional<Resource>& resource,
                                          const std::vector<std::string>& scopes);
+
+// A session that names an account or resources is for one part of the owner's business.
+bool reaches_whole_environment(const OwnerBounds& bounds, const std::string& name);
+// Statements and caps concern all of a customer's keys, except free ones.
+bool reaches_whole_bill(const OwnerBounds& bounds, const WorkspaceDocument& workspace);
 
 // What a caller may know of a key. Reads and changes both ask this.
 enum class Sight : std::uint8_t {

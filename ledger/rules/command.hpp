@@ -249,12 +249,17 @@ struct UseKey {
     bool derived = false;  // the token was derived from the secret with this digest
     // Its request has passed another check, so it takes no rate limit. `cost` is what remains due.
     bool is_further = false;
+    MeterAmounts meters{};  // with those of its scopes, and less what its request has paid
+    std::uint32_t paid_meters = 0;  // as in Demand
+    // From a stale node: the meters that it takes to list these scopes.
+    std::optional<std::vector<std::string>> assumed_meters{};
 };
 
 // Takes what work has cost from the key's quota and its account's, below zero if need be.
 struct ChargeKey {
     KeyId key;
     std::uint64_t cost = 0;
+    MeterAmounts meters{};
 };
 // A committed check with an Idempotency-Key: the newest charge in its slot, up to the event `seq`.
 struct KeyedCheck {
@@ -269,6 +274,7 @@ struct ShownCheck {
     Timestamp time{};
     bool is_recorded = false;           // for certain; otherwise its node may not have reported it
     std::optional<KeyedCheck> keyed{};  // if set, the leader takes time and cost from that charge
+    bool is_further = false;            // it has counted nothing on the meter `checks`
 };
 // Gives back up to `cost` units that the key has used. With a receipt, these are the units of that
 // check, and it gives back all of them or none.
@@ -276,14 +282,16 @@ struct RefundKey {
     KeyId key;
     std::uint64_t cost = 0;
     std::optional<ShownCheck> receipt{};
+    MeterAmounts meters{};
 };
 struct CreditKey {
     KeyId key;
     std::uint64_t units = 0;
     bool withdraws = false;  // takes back up to that many unspent credits
+    std::string meter{};     // empty: `cost`
 };
 
-// Moves those of the customers whose next plan is due.
+// Moves those of the customers whose next plan is due, and settles the meters of all of them.
 struct StartNextPlans {
     std::vector<KeyId> customers;
 };

@@ -2,6 +2,7 @@
 // The facts that the ledger keeps. Each is past: nothing here can be refused.
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/sparse.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/edge_facts.hpp"
 #include "ledger/rules/event_kind.hpp"
@@ -210,6 +211,7 @@ struct KeyCredited {
     std::uint64_t units = 0;
     std::uint64_t withdrawn = 0;  // unspent credits that are taken back; then `units` is 0
     std::uint64_t spent = 0;  // since format 6: those that pay a debt, unless it is a customer's
+    std::string meter{};  // empty for the credits of `quota`; otherwise a row states the balance
     std::int64_t net_units() const { return static_cast<std::int64_t>(units - withdrawn); }
     friend bool operator==(const KeyCredited&, const KeyCredited&) = default;
 };
@@ -276,7 +278,8 @@ struct UseRow {
     // Since format 6, and never with `billed`: the credits that it spends or gets back, and what it
     // takes off the debt that has rested since `used_at`. Summaries keep both for recounts.
     std::int64_t credits_spent = 0, debt_refunded = 0;
-    bool is_of_removed_day() const { return cost > 0 && used_at > last; }
+    Sparse<RowMeters> meters{};  // since format 6
+    bool is_of_removed_day() const { return (cost > 0 || count > 0) && used_at > last; }
     // Whether it counts towards the key's last use.
     bool is_valid_check() const { return outcome == Outcome::valid && count > 0; }
     friend bool operator==(const UseRow&, const UseRow&) = default;

@@ -30,6 +30,15 @@ void rehash(KeyState& key, const KeyRehashed& rehashed) {
         if (secret.digest == key.imported_hash->stand_in) secret.digest = rehashed.digest;
 }
 
+// Credits on `cost` stay in one place, so that they outlast a change to or from `quota`.
+void restate_meters(KeyUse& use, std::span<const MeterBalance> balances) {
+    use.meters.restate(balances);
+    for (const MeterBalance& balance : balances)
+        if (balance.meter == cost_meter &&
+            std::ranges::any_of(balance.counts, &MeterCount::is_main))
+            use.credits = static_cast<std::int64_t>(std::min(balance.credits, quota_limit_max));
+}
+
 }  // namespace
 
 KeySettings changed_settings(KeySettings now, const KeyChanged& changed) {
@@ -104,6 +113,7 @@ void evolve(KeyUse& use, const KeyState& before, const Event& event) {
     const auto& old_quota = before.quota();
     const bool is_over = !old_quota || is_window_over(*old_quota, use.quota_window, time);
     if (const auto* credited = std::get_if<KeyCredited>(&event.body)) {
+        if (!credited->meter.empty()) return;
         // A debt that has ended with its window must not eat into the credit.
         const std::uint64_t spent = use.quota_spent;
         if (is_over) reset_quota(use);
@@ -134,6 +144,7 @@ void evolve(KeyUse& use, const UseRow& row, const QuotaLimit* quota, std::uint64
     if (row.is_valid_check()) {
         use.last_used_at = use.last_used_at ? std::max(*use.last_used_at, row.last) : row.last;
     }
+    if (row.meters) restate_meters(use, row.meters->balances);
     if (row.charged) return take_overdrawn_units(use, row.window, row.cost, row.beyond_limit);
     if (!quota) return;
     if (row.cost == 0) return refund_units(use, row.refunded - row.unrestored, row.recredited);

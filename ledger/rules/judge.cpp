@@ -55,7 +55,7 @@ constexpr JudgeRule rules[] = {
      [](const JudgeCase& c) { return !resource_allowed(c.key, c.question.resource); }},
     {Outcome::insufficient_scope,
      [](const JudgeCase& c) {
-         if (c.key.settings.resource && is_left_without_scopes(c.key, c.workspace)) return true;
+         if (may_have_scope_limit(c.key) && is_left_without_scopes(c.key, c.workspace)) return true;
          return !std::ranges::all_of(c.question.scopes, [&](std::string_view wanted) {
              return grants_scope(c.key, c.workspace, wanted);
          });

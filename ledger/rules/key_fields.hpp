@@ -9,6 +9,7 @@
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/ledger_format.hpp"
 #include "ledger/values/limits.hpp"
+#include "ledger/values/named_limit.hpp"
 #include "ledger/values/quota_override.hpp"
 #include "ledger/values/trust.hpp"
 
@@ -56,6 +57,8 @@ struct BasicKeySettings {
     std::optional<QuotaOverride> quota_override{};
     std::string next_plan{};                  // replaces a customer's plan at `next_plan_at`
     std::optional<Timestamp> next_plan_at{};  // the end of their billing period
+    std::vector<OwnLimit> named_limits{};     // of a customer; sorted by name
+    MeterAmounts overage_caps{};              // which a customer sets, below the seller's overage
     bool operator==(const BasicKeySettings&) const = default;
 };
 using KeySettings = BasicKeySettings<std::string>;
@@ -83,6 +86,8 @@ enum class Setting : std::uint8_t {
     quota_override,
     next_plan,
     next_plan_at,
+    named_limits,
+    overage_caps,
 };
 
 // Documents, records and digests have a fixed place for each field of the first ledger format.
@@ -188,6 +193,12 @@ inline constexpr std::tuple key_fields{
     KeyField<&KeySettings::next_plan_at, &StatedSettings::next_plan_at>{{
         .setting = Setting::next_plan_at, .name = "nextPlanAt",
         .format = customer_terms_format, .for_accounts = true, .is_managed = true}},
+    KeyField<&KeySettings::named_limits, &StatedSettings::named_limits>{{
+        .setting = Setting::named_limits, .name = "namedLimits",
+        .format = meters_format, .for_accounts = true, .is_managed = true}},
+    KeyField<&KeySettings::overage_caps, &StatedSettings::overage_caps>{{
+        .setting = Setting::overage_caps, .name = "overageCaps",
+        .format = meters_format, .for_accounts = true, .is_managed = true}},
 };
 // clang-format on
 

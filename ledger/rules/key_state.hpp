@@ -2,12 +2,17 @@
 // A key as its events have made it.
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/shared_list.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/key_fields.hpp"
+#include "ledger/values/meter_balance.hpp"
+#include "ledger/values/named_limit.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -66,6 +71,7 @@ struct KeyUse {
     // because summaries before format 4 don't state it. The tables' digest leaves it out.
     std::uint64_t beyond_limit = 0;
     EndedWindow ended{};  // only kept for quotas with an overdraft
+    MeterBalances meters{};  // only of a customer
     friend bool operator==(const KeyUse&, const KeyUse&) = default;
 };
 
@@ -74,7 +80,11 @@ struct PlanLimits {
     std::optional<RateLimit> rate_limit{}, key_rate_limit{};
     std::optional<QuotaLimit> quota{};  // with the key's override and billing anchor
     std::uint64_t revision = 0, seq = 0, recounted_seq = 0;  // as in Plan; 0 without one
-    bool is_filled = false;                                  // any of the above is set
+    SharedList<NamedLimit> named_limits{};
+    // Each caps the key's scopes. Only AccountStanding sets those of its account's plan.
+    SharedList<std::string> scopes{}, account_scopes{};
+    bool is_filled = false;  // any of the above is set
+    bool limits_scopes() const { return is_filled && (scopes || account_scopes); }
     friend bool operator==(const PlanLimits&, const PlanLimits&) = default;
 };
 
@@ -104,6 +114,8 @@ struct KeyState {
     const std::optional<RateLimit>& rate_limit() const {
         return settings.rate_limit ? settings.rate_limit : plan.rate_limit;
     }
+    // A customer's, with their own limits, caps and billing anchor. Sorted by meter, then by name.
+    std::span<const NamedLimit> named_limits() const { return plan.named_limits.all(); }
     bool is_suspended_as_unused = false;
     bool is_suspended_deliberately() const { return suspended_at && !is_suspended_as_unused; }
     bool is_account() const { return origin == Origin::account; }

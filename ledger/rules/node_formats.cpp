@@ -37,6 +37,8 @@ bool translates_scopes(const PortalSettings& portal) {
 }
 
 std::uint32_t format_of_document(const WorkspaceDocument& document) {
+    if (!document.meters.empty()) return meters_format;
+    if (document.portal && document.portal->statements.has_value()) return meters_format;
     if (has_free_environment(document)) return free_environments_format;
     if (!document.token_from.empty()) return token_from_format;
     if (!document.resource_scopes.empty()) return resource_scopes_format;
@@ -53,13 +55,14 @@ std::uint32_t format_of_document(const WorkspaceDocument& document) {
 bool needs_split_format(const UseRow& row) {
     const auto& bill = row.billed;
     return row.used_at != Timestamp{} || (row.credits_spent | row.debt_refunded) != 0 ||
+           row.meters ||
            (bill && (bill->has_split || bill->from_credits != 0 || bill->overage != 0 ||
                      !bill->refunded_to.empty()));
 }
 
 bool needs_split_format(const Statement& statement) {
     return statement.plan_since || !statement.earlier_plans.empty() ||
-           statement.status != KeyStatus::active ||
+           statement.status != KeyStatus::active || !statement.sums.meter_lines.empty() ||
            std::ranges::any_of(statement.sums.lines, [](const StatementLine& line) {
                return line != StatementLine{line.environment, line.cost, line.adjustments};
            });
@@ -134,7 +137,9 @@ std::uint32_t format_of(const KeysUsed& used) {
 }
 
 std::uint32_t format_of(const UsageSummarized& summarized) {
-    const auto has_split = [](const StatedUse& row) { return !row.paid.empty(); };
+    const auto has_split = [](const StatedUse& row) {
+        return !row.paid.empty() || !row.use.meters.empty();
+    };
     return std::ranges::any_of(summarized.rows, has_split) ? split_format : retention_format;
 }
 
@@ -159,6 +164,7 @@ std::uint32_t format_of(const KeyChanged& changed) {
 }
 
 std::uint32_t format_of(const KeyCredited& credited) {
+    if (!credited.meter.empty()) return meters_format;
     if (credited.spent != 0) return split_format;
     return credited.withdrawn != 0 ? customer_terms_format : KeyCredited::event_kind.format;
 }
@@ -169,6 +175,7 @@ std::uint32_t format_of(const KeySuspended& suspended) {
 }
 
 std::uint32_t format_of(const NoticeRaised& raised) {
+    if (!raised.limit_name.empty() || !raised.meter.empty()) return meters_format;
     return (bit_of(raised.type) & key_notice_types) != 0 ? webhooks_format : identity_format;
 }
 
@@ -188,6 +195,8 @@ std::uint32_t format_of(const ReviewClosed& closed) {
 }
 
 std::uint32_t format_of(const PlanSet& set) {
+    for (const PlanTerms* terms : {&set.before, &set.after})
+        if (!terms->named_limits.empty() || terms->scopes) return meters_format;
     if (set.after.key_rate_limit || set.recounts_overrides) return customer_terms_format;
     const std::uint32_t least = PlanSet::event_kind.format;
     return set.after.quota ? std::max(least, format_of_quota(*set.after.quota)) : least;

@@ -82,6 +82,8 @@ constexpr Duration lead_time(UnusedStep warning, Duration period) {
 //   review_overdue  when the review was due              0             0
 //   break_glass_used  time of the change                 its first seq its number of events
 //   unused          the earliest suspension              an UnusedStep start of the period, in ms
+//
+// Once a named quota's overage is used up too, the level is 100 plus that overage.
 struct NoticeSubject {
     Timestamp moment{};
     std::uint64_t level = 0;
@@ -99,6 +101,7 @@ struct NoticeRaised {
     NoticeType type = NoticeType::expiring;
     KeyId of_key;  // for review_overdue, the bytes of the review's ID
     NoticeSubject subject;
+    std::string limit_name{}, meter{};  // of a named quota; since format 6
     friend bool operator==(const NoticeRaised&, const NoticeRaised&) = default;
 };
 

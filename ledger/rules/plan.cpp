@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstring>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 
 namespace keyledger { inline namespace ledger {
@@ -67,6 +68,100 @@ bool needs_recount(const std::optional<QuotaLimit>& before,
     return before && !(after && has_same_windows(*before, *after));
 }
 
+std::optional<std::chrono::year_month_day> stored_billing_day(std::string_view date) {
+    if (date.size() != billing_anchor_bytes) return {};
+    const auto pair = [date](std::size_t at) { return (date[at] - '0') * 10 + date[at + 1] - '0'; };
+    return std::chrono::year(pair(0) * 100 + pair(2)) / pair(5) / pair(8);
+}
+
+std::uint32_t calendar_bit(CalendarUnit unit) {
+    return 1U << static_cast<unsigned>(unit);
+}
+
+void derive_shared_lists(Plan& plan) {
+    const PlanTerms& terms = plan.terms;
+    plan.scopes = terms.scopes ? SharedList(*terms.scopes) : SharedList<std::string>();
+    plan.named_limits = terms.named_limits.empty() ? SharedList<NamedLimit>()
+                                                   : SharedList(named_limits_under(terms, {}));
+    plan.calendar_units = 0;
+    for (const NamedLimit& limit : terms.named_limits)
+        plan.calendar_units |= calendar_bit(limit.allowance.unit);
+}
+
+// Equal for billing days that give equal windows, and 0 if the day has no effect.
+std::uint64_t packed_anchors(std::uint32_t units, const KeySettings& settings) {
+    const auto day = stored_billing_day(settings.billing_anchor);
+    if (!day) return 0;
+    for (const OwnLimit& own : settings.named_limits)
+        units |= calendar_bit(own.values.allowance.unit);
+    std::uint64_t anchors = 0;
+    for (const auto unit : {CalendarUnit::week, CalendarUnit::month, CalendarUnit::year})
+        if ((units & calendar_bit(unit)) != 0)
+            anchors = anchors << 16U | (anchor_on(unit, *day) + 1U);
+    return anchors;
+}
+
+// One thread's lists for customers whose limits differ from their plan's.
+class OwnLimitsMemo {
+public:
+    // `variant` stands for all that matters in the settings, apart from own limits and caps.
+    const SharedList<NamedLimit>& find(const Plan& plan, const KeySettings& settings,
+                                       std::uint64_t variant) {
+        if (held_ > held_max) *this = {};
+        Entry& entry = entries_[hash_of(plan, settings, variant)];
+        if (entry.limits && entry.planned.get() == plan.named_limits.get() &&
+            entry.variant == variant && entry.own == settings.named_limits &&
+            entry.caps == settings.overage_caps)
+            return entry.limits;
+        held_ -= entry.size();
+        entry = {plan.named_limits, variant, settings.named_limits, settings.overage_caps,
+                 SharedList(named_limits_under(plan.terms, settings))};
+        held_ += entry.size();
+        return entry.limits;
+    }
+
+private:
+    struct Entry {
+        SharedList<NamedLimit> planned;  // held, so that no other list gets its address
+        std::uint64_t variant = 0;
+        std::vector<OwnLimit> own;
+        MeterAmounts caps;
+        SharedList<NamedLimit> limits;
+        std::size_t size() const { return own.size() + limits.all().size(); }
+    };
+
+    static std::uint64_t hash_of(const Plan& plan, const KeySettings& settings,
+                                 std::uint64_t hash) {
+        const auto mix = [&](auto... values) {
+            ((hash = hash * 0x9e37'79b9'7f4a'7c15 + values), ...);
+        };
+        const std::hash<std::string> of_text;
+        mix(std::hash<const void*>()(plan.named_limits.get()));
+        for (const auto& [parts, values] : settings.named_limits)
+            mix(parts, of_text(values.name), values.allowance.limit, values.overage);
+        for (const auto& [meter, units] : settings.overage_caps) mix(of_text(meter), units);
+        return hash;
+    }
+
+    static constexpr std::size_t held_max = 16'384;  // limits, which take about 4 MB
+    std::unordered_map<std::uint64_t, Entry> entries_;
+    std::size_t held_ = 0;
+};
+
+// Its unnamed quota is resolved by now.
+[[gnu::noinline]] void apply_named_limits(KeyState& customer, const Plan& plan) {
+    const KeySettings& settings = customer.settings;
+    const std::uint64_t anchors = packed_anchors(plan.calendar_units, settings);
+    const bool has_quota = customer.quota().has_value();
+    if (anchors == 0 && has_quota == plan.terms.quota.has_value() &&
+        settings.named_limits.empty() && settings.overage_caps.empty()) {
+        customer.plan.named_limits.share(plan.named_limits);
+        return;
+    }
+    thread_local OwnLimitsMemo memo;
+    customer.plan.named_limits = memo.find(plan, settings, 2 * anchors + (has_quota ? 1 : 0));
+}
+
 }  // namespace
 
 std::string_view to_text(PlanAction action) {
@@ -87,6 +182,7 @@ void evolve(Plan& plan, const PlanSet& set, std::uint64_t seq, Timestamp time) {
     if (set.recounts()) plan.recounted_seq = seq;
     if (set.action == PlanAction::created) plan.created_at = time;
     plan.changed_at = time;
+    derive_shared_lists(plan);
 }
 
 struct Plans::Table {
@@ -101,7 +197,8 @@ Plans::Plans(std::vector<Plan> plans) {
     std::ranges::sort(table->plans, {}, &Plan::slug);
     table->slots.resize(std::bit_ceil(8 * table->plans.size()));
     table->mask = table->slots.size() - 1;
-    for (const Plan& plan : table->plans) {
+    for (Plan& plan : table->plans) {
+        derive_shared_lists(plan);
         const SlugEnds ends = ends_of_slug(plan.slug);
         std::size_t slot = ends.hash();
         while (table->slots[slot & table->mask].second) ++slot;
@@ -142,10 +239,8 @@ void evolve(Plans& plans, const PlanSet& set, std::uint64_t seq, Timestamp time)
 }
 
 void apply_billing_anchor(QuotaLimit& quota, std::string_view date) {
-    if (date.size() != billing_anchor_bytes || !quota.is_calendar()) return;
-    const auto pair = [date](std::size_t at) { return (date[at] - '0') * 10 + date[at + 1] - '0'; };
-    quota.anchor =
-        anchor_on(quota.unit, std::chrono::year(pair(0) * 100 + pair(2)) / pair(5) / pair(8));
+    const auto day = stored_billing_day(date);
+    if (day && quota.is_calendar()) quota.anchor = anchor_on(quota.unit, *day);
 }
 
 std::optional<QuotaLimit> quota_under(const PlanTerms& terms, const KeySettings& settings) {
@@ -154,12 +249,21 @@ std::optional<QuotaLimit> quota_under(const PlanTerms& terms, const KeySettings&
     return quota;
 }
 
+std::vector<NamedLimit> named_limits_under(const PlanTerms& terms, const KeySettings& settings) {
+    return limits_in_force(terms.named_limits,
+                           {.limits = settings.named_limits,
+                            .caps = settings.overage_caps,
+                            .billing_day = stored_billing_day(settings.billing_anchor),
+                            .has_quota = settings.quota || quota_under(terms, settings)});
+}
+
 void apply_plan(KeyState& key, const Plan* plan) {
     PlanLimits& limits = key.plan;
     if (!plan) {
         limits = {};
         adapt_plan_quota(limits.quota, key.settings);
-        limits.is_filled = limits.quota.has_value();
+        if (!key.settings.named_limits.empty()) apply_named_limits(key, Plan{});
+        limits.is_filled = limits.quota || limits.named_limits;
         return;
     }
     limits.rate_limit = plan->terms.rate_limit;
@@ -169,7 +273,15 @@ void apply_plan(KeyState& key, const Plan* plan) {
     limits.seq = plan->seq;
     limits.recounted_seq = plan->recounted_seq;
     adapt_plan_quota(limits.quota, key.settings);
-    limits.is_filled = limits.revision != 0 || limits.quota;
+    if (key.settings.customer_since && (plan->named_limits || !key.settings.named_limits.empty()))
+        apply_named_limits(key, *plan);
+    else if (limits.named_limits)
+        limits.named_limits = {};
+    limits.scopes.share(plan->scopes);
+    // It has the plan of one of its keys, whose scopes must not bind the others.
+    if (limits.scopes && is_shared_account(key)) limits.scopes = {};
+    if (limits.account_scopes) limits.account_scopes = {};
+    limits.is_filled = limits.revision != 0 || limits.quota || limits.named_limits || limits.scopes;
 }
 
 [[gnu::flatten]] void resolve_plan(KeyState& key, const Plans& plans) {
@@ -213,6 +325,7 @@ void PlanUsers::count(const KeyState& key, std::int64_t sign) {
     const bool is_erased = key.settings.name.empty() && key.settings.owner.empty();
     if (key.is_account() && (key.settings.resource || is_erased)) return;
     (key.is_account() ? accounts : keys) += sign;
+    if (key.is_customer()) customers += sign;
 }
 
 KeyId plan_id(std::string_view workspace, std::string_view slug) {

@@ -24,12 +24,17 @@ inline constexpr std::uint32_t plan_settings =
 inline constexpr std::uint32_t limit_settings = plan_settings | bit_of(Setting::quota) |
                                                 bit_of(Setting::quota_override) |
                                                 bit_of(Setting::rate_limit);
+// Beside `limit_settings`, these decide which named limits a customer has.
+inline constexpr std::uint32_t named_limit_settings =
+    bit_of(Setting::named_limits) | bit_of(Setting::overage_caps);
 
 struct PlanTerms {
     std::string name{};
     std::optional<RateLimit> rate_limit{};
     std::optional<QuotaLimit> quota{};
-    std::optional<RateLimit> key_rate_limit{};  // for each key separately
+    std::optional<RateLimit> key_rate_limit{};         // for each key separately
+    std::vector<NamedLimit> named_limits{};            // sorted by name
+    std::optional<std::vector<std::string>> scopes{};  // the most that its keys can do
     friend bool operator==(const PlanTerms&, const PlanTerms&) = default;
 };
 
@@ -70,6 +75,11 @@ struct Plan {
     std::uint64_t seq = 0;            // of its newest event
     std::uint64_t recounted_seq = 0;  // of the newest one that recounts
     Timestamp created_at{}, changed_at{};
+
+    // evolve() and Plans derive the rest from `terms`, for apply_plan().
+    SharedList<NamedLimit> named_limits{};  // of a customer who has no terms of their own
+    SharedList<std::string> scopes{};
+    std::uint32_t calendar_units = 0;  // a bit for each that a named limit has
     friend bool operator==(const Plan&, const Plan&) = default;
 };
 
@@ -99,6 +109,8 @@ void evolve(Plans& plans, const PlanSet& set, std::uint64_t seq, Timestamp time)
 void apply_billing_anchor(QuotaLimit& quota, std::string_view date);
 // The plan's quota, with the override and the billing anchor of these settings.
 std::optional<QuotaLimit> quota_under(const PlanTerms& terms, const KeySettings& settings);
+// What KeyState::named_limits() is for a customer with these terms and settings.
+std::vector<NamedLimit> named_limits_under(const PlanTerms& terms, const KeySettings& settings);
 
 // Whether resolve_plan() has anything to do. `key` may still hold the plan of another key.
 inline bool needs_plan(const KeyState& key) {
@@ -120,6 +132,7 @@ void evolve(KeyUse& use, const KeyState& key, const PlanSet& set, Timestamp time
 // How many keys and accounts keep a plan from being deleted.
 struct PlanUsers {
     std::int64_t keys = 0, accounts = 0;
+    std::int64_t customers = 0;  // among the accounts
     // `sign` is 1 or -1. Revoked keys don't count, nor do closed, erased and shared accounts.
     void count(const KeyState& key, std::int64_t sign);
 };

@@ -29,6 +29,25 @@ void take_from_credits(KeyUse& use, std::uint64_t units) {
     use.beyond_limit = std::min(use.beyond_limit + units, quota_limit_max);
 }
 
+// Each customer's first check of a window asks, and the rules of a zone are slow to apply.
+std::optional<Timestamp> remembered_end(const QuotaLimit& quota, Timestamp time) {
+    struct Window {
+        std::size_t calendar = 0;
+        std::string zone;
+        Timestamp inside{};
+        std::optional<Timestamp> end;
+    };
+    thread_local std::array<Window, 61> windows;
+    const std::size_t calendar = static_cast<std::size_t>(quota.unit) << 16U | quota.anchor;
+    Window& known = windows[(calendar + quota.time_zone.size()) % windows.size()];
+    if (known.end <= time || time < known.inside || known.calendar != calendar ||
+        known.zone != quota.time_zone) {
+        known = {calendar, quota.time_zone, time,
+                 calendar_end(quota.unit, quota.time_zone, time, quota.anchor)};
+    }
+    return known.end;
+}
+
 }  // namespace
 
 bool is_window_over(const QuotaLimit& quota, std::int64_t window, Timestamp now) {
@@ -160,13 +179,20 @@ Timestamp quota_window_start(const QuotaLimit& quota, Timestamp now,
     return start;
 }
 
+Timestamp start_of_quota(const std::optional<QuotaLimit>& quota, Timestamp now) {
+    if (!quota) return {};
+    return quota_window_start(*quota, now, [&](Timestamp time) {
+        return calendar_end(quota->unit, quota->time_zone, time, quota->anchor);
+    });
+}
+
 std::optional<Timestamp> quota_resets_at(const QuotaLimit& quota, std::int64_t last_window,
                                          Timestamp now) {
     if (quota.window) return window_end(now, *quota.window);
     if (!quota.is_calendar()) return {};
-    return calendar_window_end(last_window, now, [&](Timestamp time) {
-        return calendar_end(quota.unit, quota.time_zone, time, quota.anchor);
-    });
+    if (const Timestamp end{Duration(last_window)}; end > now) return end;
+    return calendar_window_end(last_window, now,
+                               [&](Timestamp time) { return remembered_end(quota, time); });
 }
 
 }}  // namespace keyledger::ledger

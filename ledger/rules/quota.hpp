@@ -84,6 +84,8 @@ std::int64_t window_of_check(const QuotaLimit& quota, const KeyUse& use, Timesta
 // When the window that contains `now` began; 1970 if the quota never resets.
 Timestamp quota_window_start(const QuotaLimit& quota, Timestamp now,
                              const CalendarLookup& end_after);
+// The same by this machine's calendar, so not for decisions. It is 1970 without a quota too.
+Timestamp start_of_quota(const std::optional<QuotaLimit>& quota, Timestamp now);
 
 // For display; it decides nothing. Nothing if the quota never resets, or if no window is open and
 // this machine lacks the time zone.

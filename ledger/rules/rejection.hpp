@@ -43,6 +43,7 @@ enum class Refusal : std::uint8_t {
     unknown_account,  // not an account of the key's workspace
     is_account,       // only a key can have this done to it
     no_quota,         // credits need one
+    meter_without_quota,
     too_many_credits,
     no_credits,       // none are left to take back
     expiry_too_late,  // beyond the workspace's maximum key lifetime
@@ -76,6 +77,18 @@ enum class Refusal : std::uint8_t {
     plan_in_use,
     too_many_plans,
     unknown_plan,  // a key or a portal session names it
+    unknown_meter,
+    meter_in_use,
+    name_reserved,
+    too_many_limits,
+    wrong_limit_kind,
+    limit_incomplete,
+    limit_never_applies,
+    overage_misplaced,
+    cap_too_high,
+    plan_for_customers,
+    plan_has_keys,
+    plan_escaped,
     plan_is_default,
     customer_not_found,
     customer_required,

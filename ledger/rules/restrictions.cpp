@@ -9,25 +9,6 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-// A quota that never resets counts as one with a window longer than any other.
-constexpr Duration endless_window = std::chrono::days(1'000'000);
-
-Duration window_length(const QuotaLimit& quota) {
-    switch (quota.unit) {
-        case CalendarUnit::day:
-            return std::chrono::days(1);
-        case CalendarUnit::week:
-            return std::chrono::days(7);
-        case CalendarUnit::month:
-            return std::chrono::days(30);
-        case CalendarUnit::year:
-            return std::chrono::days(365);
-        case CalendarUnit::none:
-            break;
-    }
-    return quota.window.value_or(endless_window);
-}
-
 // Whether all windows of the asked limit that begin in one window of the bound fit into its limit.
 bool limit_fits(std::uint64_t limit, Duration window, std::uint64_t bound, Duration bound_window) {
     const auto windows = static_cast<std::uint64_t>((bound_window + window - Duration(1)) / window);

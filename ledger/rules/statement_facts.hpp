@@ -2,6 +2,7 @@
 // The event that states what customers are billed. It has no personal values, and retention never
 // removes it.
 
+#include "ledger/base/fields.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/event_kind.hpp"
 #include "ledger/rules/key_state.hpp"
@@ -45,9 +46,23 @@ struct StatementLine {
     friend bool operator==(const StatementLine&, const StatementLine&) = default;
 };
 
+// What a customer has used of one meter under one plan. `cost` is in StatementLine instead.
+struct MeterLine {
+    std::string meter{}, plan{};
+    BookedUnits used{}, adjusted{};
+    friend bool operator==(const MeterLine&, const MeterLine&) = default;
+};
+
+void fields(auto& io, MaybeConst<MeterLine> auto& line) {
+    auto& [meter, plan, used, adjusted] = line;
+    io(meter, plan, used.cost, used.from_credits, used.overage, adjusted.cost,
+       adjusted.from_credits, adjusted.overage);
+}
+
 struct StatementSums {
     std::int64_t allowed = 0, credits = 0, refunded = 0, excess = 0;
-    std::vector<StatementLine> lines{};  // sorted by environment and plan; none is all zero
+    std::vector<StatementLine> lines{};    // sorted by environment and plan; none is all zero
+    std::vector<MeterLine> meter_lines{};  // likewise, by meter and plan; since format 6
     friend bool operator==(const StatementSums&, const StatementSums&) = default;
 };
 

@@ -25,7 +25,7 @@ inline PaidUnits traded_units(const UseRow& row) {
 // The note that counts a bucket's traded units, in `from_plan`.
 inline constexpr const char* trades_note = "#traded";
 
-// An answer about lots has a change with this `seq` wherever a billing period was begun anew.
+// A QuotaChange with this `seq` changes no quota: it marks a restart of the billing period.
 inline constexpr std::uint64_t new_period_mark = UINT64_MAX;
 
 }}  // namespace keyledger::ledger

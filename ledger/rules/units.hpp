@@ -78,6 +78,7 @@ struct UnitsQuestion {
     std::uint64_t after_seq = 0;  // tells apart the rows of the millisecond of `since`
     LotFilter filter{};
     std::vector<Timestamp> cuts{};  // no lot spans one of these, or a change of plan
+    std::string meter{};            // if set, it asks about the units and the split of that meter
     friend auto operator<=>(const UnitsQuestion&, const UnitsQuestion&) = default;
 };
 
@@ -104,7 +105,8 @@ struct UnitsAnswer {
 
     LotList lots{};  // for UnitsAsked::lots
     std::vector<QuotaChange>
-        changes{};  // for UnitsAsked::lots and UnitsAsked::changes; oldest first
+        changes{};           // for UnitsAsked::lots and UnitsAsked::changes; oldest first
+    bool is_unread = false;  // not read yet, or the read has failed
 };
 
 }}  // namespace keyledger::ledger

@@ -24,6 +24,12 @@ const Environment* find_environment(const WorkspaceDocument& document, std::stri
     return found == document.environments.end() ? nullptr : &*found;
 }
 
+const Meter* find_meter(const WorkspaceDocument& document, std::string_view name) {
+    const auto found = std::ranges::partition_point(
+        document.meters, [name](const Meter& meter) { return meter.name < name; });
+    return found != document.meters.end() && found->name == name ? &*found : nullptr;
+}
+
 bool has_free_environment(const WorkspaceDocument& document) {
     return std::ranges::any_of(document.environments, &Environment::is_free);
 }

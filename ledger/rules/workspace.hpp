@@ -77,6 +77,7 @@ struct PortalSettings {
     // The company's look, by the names in http/api/portal/portal_brand.hpp.
     std::vector<std::pair<std::string, std::string>> brand{};
     std::optional<Duration> max_grace{};  // of a token that a customer replaces
+    std::optional<bool> statements{};     // whether it shows them; by default only with meters
     bool has_options() const { return !brand.empty() || max_grace; }
     friend bool operator==(const PortalSettings&, const PortalSettings&) = default;
 };
@@ -102,6 +103,7 @@ struct WorkspaceDocument {
     bool has_customer_rules() const { return require_customer || !default_plan.empty(); }
     std::vector<ResourceScopes> resource_scopes{};  // by kind; other kinds have no limit
     std::vector<TokenPlace> token_from{};           // besides Authorization: Bearer and X-Api-Key
+    std::vector<Meter> meters{};                    // sorted by name
     friend bool operator==(const WorkspaceDocument&, const WorkspaceDocument&) = default;
 };
 
@@ -126,6 +128,9 @@ bool serves_stale(const WorkspaceDocument& document, std::optional<Duration> age
 
 // Null if there is none of that name.
 const Environment* find_environment(const WorkspaceDocument& document, std::string_view name);
+
+// Null for a built-in meter too.
+const Meter* find_meter(const WorkspaceDocument& document, std::string_view name);
 
 bool has_free_environment(const WorkspaceDocument& document);
 

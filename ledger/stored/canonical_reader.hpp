@@ -5,9 +5,12 @@
 // A canonical message stores its objects in preorder without gaps, so each pointer has only one
 // valid target: the first word that has not been read. One pass therefore both checks and reads.
 
+#include "ledger/base/sparse.hpp"
 #include "ledger/stored/wire.hpp"
 #include "ledger/values/erasable.hpp"
+#include "ledger/values/meter_codec.hpp"
 
+#include <algorithm>
 #include <cstring>
 #include <optional>
 #include <string>
@@ -137,6 +140,44 @@ private:
         out.value.clear();
         out.erased = false;
         return read(type, from, out.commitment);
+    }
+
+    bool read(Data, Pointer from, Sparse<RowMeters>& out) {
+        if (!from.is_null()) return read_record(from, out.edit());
+        out = {};
+        return true;
+    }
+
+    bool read(Data, Pointer from, auto& out) {
+        out = {};
+        return from.is_null() || read_record(from, out);
+    }
+
+    // A number can be spelled in several ways, so the record is written again and compared.
+    template <class Record>
+    [[gnu::noinline]] bool read_record(Pointer from, Record& out) {
+        const std::size_t begin = next_ * leaf_word_bytes, size = from.length();
+        if (!enter(from, Elements::bytes, size, whole_words(size))) return false;
+        FieldReader in(message_.substr(begin, size));
+        in(out);
+        if (!in.is_complete() || out == Record{}) return false;
+        if constexpr (std::same_as<Record, RowMeters>) {
+            // Rows are many, and their only other spelling is a number that ends in a needless 0.
+            const auto is_padded = [](char one, char next) {
+                return next == 0 && (one & 0x80) != 0;
+            };
+            const std::string_view bytes = message_.substr(begin, size);
+            const std::string_view words =
+                message_.substr(begin, whole_words(size) * leaf_word_bytes);
+            if (std::ranges::adjacent_find(bytes, is_padded) == bytes.end())
+                return words.find_first_not_of('\0', size) == std::string_view::npos;
+        }
+        thread_local std::string again;
+        again.clear();
+        FieldWriter{again}(out);
+        if (again.size() != size) return false;
+        again.resize(whole_words(size) * leaf_word_bytes);
+        return message_.substr(begin).starts_with(again);
     }
 
     bool read(List<Text>, Pointer from, std::vector<std::string>& out) {

@@ -3,9 +3,11 @@
 // each other in preorder, a struct drops its trailing zero words and null pointers, and all
 // elements of a list have the size of the largest. Empty values are null pointers.
 
+#include "ledger/base/sparse.hpp"
 #include "ledger/stored/wire.hpp"
 #include "ledger/values/erasable.hpp"
 #include "ledger/values/identifiers.hpp"
+#include "ledger/values/meter_codec.hpp"
 
 #include <cassert>
 #include <cstring>
@@ -113,6 +115,8 @@ private:
     static bool is_set(const Digest& digest) { return !is_all_zero(digest); }
     static bool is_set(const Erasable& value) { return is_set(value.commitment); }
     static bool is_set(const std::string& text) { return !text.empty(); }
+    static bool is_set(const Sparse<RowMeters>& meters) { return static_cast<bool>(meters); }
+    static bool is_set(const MeterBalances& balances) { return !balances.empty(); }
     template <class Value>
     static bool is_set(const std::vector<Value>& values) {
         return !values.empty();
@@ -167,6 +171,16 @@ private:
         write(type, from, value.commitment);
     }
 
+    void write(Data type, std::size_t from, const Sparse<RowMeters>& meters) {
+        write(type, from, *meters);
+    }
+
+    [[gnu::noinline]] void write(Data, std::size_t from, const auto& value) {
+        record_.clear();
+        FieldWriter{record_}(value);
+        record_.copy(add_bytes(from, record_.size()), record_.size());
+    }
+
     void write(List<Text>, std::size_t from, const std::vector<std::string>& texts) {
         const std::size_t begin = add_list(from, Elements::pointers, texts.size(), texts.size());
         for (std::size_t i = 0; i < texts.size(); ++i) {
@@ -217,6 +231,7 @@ private:
         store_word(buffer_, position * leaf_word_bytes, word);
     }
 
+    std::string record_;
     std::string buffer_;  // all zero from `end_` on
     std::size_t end_ = 0;
 };

@@ -9,6 +9,7 @@
 #   an erasable value that is empty. A struct that must be there is never null, even if all in it is zero.
 # - A digest is 32 bytes. Times are milliseconds since the epoch. A key id is its UUID in two halves, big
 #   end first. Enumerations are numbers, append-only, as they stand in the C++ headers named beside them.
+# - Data named `meters` is a record of ledger/base/fields.hpp, with each number in its shortest form.
 #
 # An erasable value stands here as its commitment, SHA-256(salt || value); "erasable N" is its ordinal in
 # `personal`. The ordinals so far are 1 to 10.
@@ -178,6 +179,7 @@ struct KeyCredited {
   units @0 :UInt64;
   withdrawn @1 :UInt64;  # since format 5; credits that are taken back, if `units` is 0
   spent @2 :UInt64;      # since format 6; the units that pay a debt, unless it is a customer's
+  meter @3 :Text;        # since format 6; null for the credits of `quota`
 }
 
 struct KeysUsed {
@@ -358,6 +360,9 @@ struct NoticeRaised {
   moment @3 :Int64;
   level @4 :UInt64;
   limit @5 :UInt64;
+  # Since format 6, and only for a named quota.
+  limitName @6 :Text;
+  meter @7 :Text;
 }
 
 struct DeliveriesStated {
@@ -416,6 +421,7 @@ struct UseRow {
   overage @33 :Int64;      # and to those that nothing covered; unless billed, `debt_refunded`
   usedAt @34 :Int64;       # a refund or payment concerns the newest units up to this time; or 0
   refundedTo @35 :Text;    # the named key's environment if it differs, or "*" for the customer
+  meters @36 :Data;        # RowMeters, ledger/values/meter_codec.hpp
 }
 
 struct StatedUse {
@@ -434,6 +440,7 @@ struct StatedUse {
   endedWindow @12 :Int64;   # since format 5: EndedWindow, ledger/rules/key_state.hpp
   endedSpent @13 :UInt64;
   paid @14 :List(PaidDay);  # since format 6
+  meters @15 :Data;         # likewise; MeterBalances, ledger/values/meter_codec.hpp
 }
 
 struct PaidDay {
@@ -515,6 +522,8 @@ struct Settings {
   quotaOverride @16 :QuotaOverride;  # likewise
   nextPlan @17 :Text;                # likewise
   nextPlanAt @18 :Moment;            # likewise
+  namedLimits @19 :List(NamedLimit);   # since format 6
+  overageCaps @20 :List(MeterAmount);  # likewise
 }
 
 struct KeyRef {
@@ -558,6 +567,28 @@ struct QuotaOverride {
   overdraft @7 :UInt64;
 }
 
+# Since format 6. Its size and windows are stated as in QuotaOverride.
+struct NamedLimit {
+  parts @0 :UInt16;  # which a customer states: LimitPart, ledger/values/named_limit.hpp; 0 in a plan
+  kind @1 :UInt8;    # LimitKind, likewise
+  perKey @2 :UInt8;  # 0 or 1
+  unit @3 :UInt16;
+  anchor @4 :UInt16;
+  limit @5 :UInt64;
+  window @6 :Int64;
+  overdraft @7 :UInt64;
+  overage @8 :UInt64;  # 10^15 + 1 if it is unlimited
+  name @9 :Text;       # never null
+  meter @10 :Text;
+  timeZone @11 :Text;
+  except @12 :List(Text);
+}
+
+struct MeterAmount {
+  units @0 :UInt64;
+  meter @1 :Text;  # never null
+}
+
 # IPv4 stands as IPv4-mapped IPv6.
 struct AddressRange {
   baseHigh @0 :UInt64;
@@ -589,6 +620,12 @@ struct WorkspaceDocument {
   defaultPlan @15 :Text;  # since format 5
   requireCustomer @16 :UInt64;  # since format 5; 0 or 1
   tokenFrom @17 :List(TokenPlace);  # since format 6
+  meters @18 :List(Meter);          # likewise
+}
+
+struct Meter {
+  name @0 :Text;  # never null
+  scopes @1 :List(Text);
 }
 
 struct TokenPlace {
@@ -607,6 +644,7 @@ struct Portal {
   texts @1 :List(NamedText);
   brand @2 :List(NamedText);  # since format 4
   maxGrace @3 :Int64;         # since format 4; milliseconds, 0 if there is none
+  statements @4 :UInt64;      # since format 6; 1 hides them, 2 shows them, 0 leaves the default
 }
 
 struct Environment {
@@ -848,6 +886,12 @@ struct PlanTerms {
   rateLimit @1 :RateLimit;
   quota @2 :QuotaLimit;
   keyRateLimit @3 :RateLimit;  # since format 5
+  namedLimits @4 :List(NamedLimit);  # since format 6
+  scopes @5 :PlanScopes;             # likewise; null if it doesn't cap them
+}
+
+struct PlanScopes {
+  scopes @0 :List(Text);
 }
 
 struct AnchoredEnd {
@@ -899,6 +943,7 @@ struct Statement {
   planSince @9 :Moment;  # when `terms` began; null if it isn't known how the units were paid
   earlierPlans @10 :List(PlanSpan);
   status @11 :UInt64;  # KeyStatus, ledger/rules/key_state.hpp
+  meters @12 :Data;    # a list of MeterLine, ledger/rules/statement_facts.hpp
 }
 
 struct PlanSpan {

@@ -15,9 +15,11 @@
 //   xHigh and xLow   16 bytes, as the one field `x`
 //   Text             std::string
 //   Data             Digest, or the commitment of an Erasable, which personal.cpp must also list
+//                    Any other type is stored as the bytes of its `fields`
 //   a struct         a type with a `map`, in a std::optional if the pointer may be null
 //   List             std::vector
 
+#include "ledger/base/fields.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/stored/aside_list.hpp"
 #include "ledger/stored/wire.hpp"
@@ -59,6 +61,8 @@ template <>
 inline constexpr auto last_value<EmptyScopes> = EmptyScopes::all;
 template <>
 inline constexpr auto last_value<KeyStatus> = KeyStatus::pending;
+template <>
+inline constexpr auto last_value<LimitKind> = LimitKind::quota;
 template <>
 inline constexpr auto last_value<Locale> = Locale::es;
 template <>
@@ -130,7 +134,8 @@ struct AtCreation {
 bool map_settings(auto io, schema::Settings field, auto& settings, auto unless_created) {
     auto& [name, owner, metadata, expires_at, rate_limit, quota, allowed_ranges, resource,
            not_before, account, allowed_origins, trust, plan, billing_anchor, customer_since,
-           closed_at, quota_override, next_plan, next_plan_at] = settings;
+           closed_at, quota_override, next_plan, next_plan_at, named_limits, overage_caps] =
+        settings;
     return io(field.name(name), field.owner(owner), field.metadata(metadata),
               field.expires_at(expires_at), field.rate_limit(rate_limit), field.quota(quota),
               field.allowed_ranges(allowed_ranges), field.resource(unless_created(resource)),
@@ -138,7 +143,8 @@ bool map_settings(auto io, schema::Settings field, auto& settings, auto unless_c
               field.allowed_origins(allowed_origins), field.trust(trust), field.plan(plan),
               field.billing_anchor(billing_anchor), field.customer_since(customer_since),
               field.closed_at(closed_at), field.quota_override(quota_override),
-              field.next_plan(next_plan), field.next_plan_at(next_plan_at));
+              field.next_plan(next_plan), field.next_plan_at(next_plan_at),
+              field.named_limits(named_limits), field.overage_caps(overage_caps));
 }
 
 bool map(auto io, schema::Settings field, Of<StatedSettings> auto& settings) {
@@ -184,6 +190,32 @@ bool map(auto io, schema::QuotaOverride field, Of<QuotaOverride> auto& own) {
            own.has(QuotaPart::time_zone) == !time_zone.empty() &&
            !(values.is_calendar() && window) && is_anchor(unit, anchor) &&
            overdraft <= (lease ? 0 : overdraft_max);
+}
+
+// The other members of NamedLimit are never stored.
+bool map_limit(auto io, schema::NamedLimit field, auto& parts, auto& named) {
+    auto& [limit, window, lease, unit, time_zone, anchor, overdraft] = named.allowance;
+    return io(field.parts(parts), field.kind(named.kind), field.per_key(named.is_per_key),
+              field.unit(unit), field.anchor(anchor), field.limit(limit), field.window(window),
+              field.overdraft(overdraft), field.overage(named.overage), field.name(named.name),
+              field.meter(named.meter), field.time_zone(time_zone), field.except(named.except)) &&
+           !named.name.empty() && derive(lease, false) && window != Duration::zero() &&
+           !(named.allowance.is_calendar() && window) && is_anchor(unit, anchor);
+}
+
+bool map(auto io, schema::NamedLimit field, Of<NamedLimit> auto& limit) {
+    std::uint16_t parts = 0;
+    return map_limit(io, field, parts, limit) && parts == 0;
+}
+
+bool map(auto io, schema::NamedLimit field, Of<OwnLimit> auto& own) {
+    auto& [parts, values] = own;
+    return map_limit(io, field, parts, values) && parts <= all_limit_parts;
+}
+
+bool map(auto io, schema::MeterAmount field, Of<MeterAmount> auto& amount) {
+    auto& [meter, units] = amount;
+    return io(field.units(units), field.meter(meter)) && !meter.empty();
 }
 
 bool map(auto io, schema::AddressRange field, Of<AddressRange> auto& range) {
@@ -249,8 +281,9 @@ bool map(auto io, schema::KeyRevoked, Of<KeyRevoked> auto& fact) {
 }
 
 bool map(auto io, schema::KeyCredited field, Of<KeyCredited> auto& fact) {
-    auto& [key, units, withdrawn, spent] = fact;
-    return io(field.units(units), field.withdrawn(withdrawn), field.spent(spent));
+    auto& [key, units, withdrawn, spent, meter] = fact;
+    return io(field.units(units), field.withdrawn(withdrawn), field.spent(spent),
+              field.meter(meter));
 }
 
 // Plans.
@@ -263,9 +296,14 @@ bool map(auto io, schema::PlanSet field, Of<PlanSet> auto& fact) {
 }
 
 bool map(auto io, schema::PlanTerms field, Of<PlanTerms> auto& terms) {
-    auto& [name, rate_limit, quota, key_rate_limit] = terms;
+    auto& [name, rate_limit, quota, key_rate_limit, named_limits, scopes] = terms;
     return io(field.name(name), field.rate_limit(rate_limit), field.quota(quota),
-              field.key_rate_limit(key_rate_limit));
+              field.key_rate_limit(key_rate_limit), field.named_limits(named_limits),
+              field.scopes(scopes));
+}
+
+bool map(auto io, schema::PlanScopes field, Of<std::vector<std::string>> auto& scopes) {
+    return io(field.scopes(scopes));
 }
 
 bool map(auto io, schema::AnchoredEnd field, Of<AnchoredEnd> auto& end) {
@@ -288,7 +326,7 @@ bool map(auto io, schema::WorkspaceChanged field, Of<WorkspaceChanged> auto& fac
 bool map(auto io, schema::WorkspaceDocument field, Of<WorkspaceDocument> auto& document) {
     auto& [slug, name, prefix, environments, scopes, empty_scopes, on_stale, locale, errors, portal,
            max_key_lifetime, max_token_lifetime, suspend_unused_after, stale_for, default_plan,
-           require_customer, resource_scopes, token_from] = document;
+           require_customer, resource_scopes, token_from, meters] = document;
     return io(field.locale(locale), field.empty_scopes(empty_scopes), field.on_stale(on_stale),
               field.slug(slug), field.name(name), field.prefix(prefix),
               field.environments(environments), field.scopes(scopes), field.errors(errors),
@@ -296,7 +334,13 @@ bool map(auto io, schema::WorkspaceDocument field, Of<WorkspaceDocument> auto& d
               field.max_token_lifetime(max_token_lifetime),
               field.suspend_unused_after(suspend_unused_after), field.stale_for(stale_for),
               field.resource_scopes(resource_scopes), field.default_plan(default_plan),
-              field.require_customer(require_customer), field.token_from(token_from));
+              field.require_customer(require_customer), field.token_from(token_from),
+              field.meters(meters));
+}
+
+bool map(auto io, schema::Meter field, Of<Meter> auto& meter) {
+    auto& [name, scopes] = meter;
+    return io(field.name(name), field.scopes(scopes)) && !name.empty();
 }
 
 bool map(auto io, schema::TokenPlace field, Of<TokenPlace> auto& place) {
@@ -327,9 +371,11 @@ bool map(auto io, schema::ErrorDialect field, Of<ErrorDialect> auto& errors) {
 }
 
 bool map(auto io, schema::Portal field, Of<PortalSettings> auto& portal) {
-    auto& [origins, texts, brand, max_grace] = portal;
+    auto& [origins, texts, brand, max_grace, statements] = portal;
+    unsigned shown = statements ? 1U + *statements : 0;
     return io(field.origins(origins), field.texts(texts), field.brand(brand),
-              field.max_grace(max_grace));
+              field.max_grace(max_grace), field.statements(shown)) &&
+           shown <= 2 && derive(statements, shown == 0 ? std::nullopt : std::optional(shown == 2));
 }
 
 bool map(auto io, schema::NamedText field, Of<std::pair<std::string, std::string>> auto& named) {
@@ -348,7 +394,8 @@ bool map(auto io, schema::KeysUsed field, Of<KeysUsed> auto& fact) {
 bool map(auto io, schema::UseRow field, Of<UseRow> auto& row) {
     auto& [key, secret_version, outcome, scope, resource, address, count, spent, cost, first, last,
            total, prev_seq, window, balance, refunded, recredited, overdrawn, charged, beyond_limit,
-           excess, unrestored, billed, derived, used_at, credits_spent, debt_refunded] = row;
+           excess, unrestored, billed, derived, used_at, credits_spent, debt_refunded, meters] =
+        row;
     auto& [remaining, credits] = balance;
     // Packed rows have only numbers and texts, so this is no struct of its own.
     bool is_billed = billed.has_value();
@@ -367,7 +414,7 @@ bool map(auto io, schema::UseRow field, Of<UseRow> auto& row) {
               field.billed_refund(refund), field.billed_late_refund(late_refund),
               field.environment(environment), field.derived(derived), field.has_split(has_split),
               field.from_credits(from_credits), field.overage(overage), field.used_at(used_at),
-              field.refunded_to(refunded_to)) &&
+              field.refunded_to(refunded_to), field.meters(meters)) &&
            derive(credits_spent, is_billed ? 0 : std::exchange(from_credits, 0)) &&
            derive(debt_refunded, is_billed ? 0 : std::exchange(overage, 0)) &&
            (is_billed ? derive(billed, bill) : bill == BilledUse{} && derive(billed, {}));
@@ -473,14 +520,15 @@ bool map(auto io, schema::UsageSummarized field, Of<UsageSummarized> auto& fact)
 
 bool map(auto io, schema::StatedUse field, Of<StatedUse> auto& row) {
     auto& [key, use, leases, secrets, days, paid] = row;
-    auto& [total, last_used_at, last_seq, quota_spent, quota_window, credits, beyond_limit, ended] =
-        use;
+    auto& [total, last_used_at, last_seq, quota_spent, quota_window, credits, beyond_limit, ended,
+           meters] = use;
     auto& [ended_window, ended_spent] = ended;
     return io(field.key(key.uuid), field.total(total), field.last_seq(last_seq),
               field.quota_spent(quota_spent), field.quota_window(quota_window),
               field.last_used_at(last_used_at), field.leases(leases), field.secrets(secrets),
               field.days(days), field.credits(credits), field.beyond_limit(beyond_limit),
-              field.ended_window(ended_window), field.ended_spent(ended_spent), field.paid(paid));
+              field.ended_window(ended_window), field.ended_spent(ended_spent), field.paid(paid),
+              field.meters(meters));
 }
 
 bool map(auto io, schema::PaidDay field, Of<PaidDay> auto& paid) {
@@ -587,10 +635,10 @@ bool map(auto io, schema::WebhookSet field, Of<WebhookSet> auto& fact) {
 }
 
 bool map(auto io, schema::NoticeRaised field, Of<NoticeRaised> auto& fact) {
-    auto& [type, of_key, subject] = fact;
+    auto& [type, of_key, subject, limit_name, meter] = fact;
     auto& [moment, level, limit] = subject;
     return io(field.of_key(of_key.uuid), field.type(type), field.moment(moment), field.level(level),
-              field.limit(limit)) &&
+              field.limit(limit), field.limit_name(limit_name), field.meter(meter)) &&
            type >= NoticeType::expiring;
 }
 
@@ -736,11 +784,11 @@ bool map(auto io, schema::CustomerBook field, Of<CustomerBook> auto& book) {
 
 bool map(auto io, schema::Statement field, Of<Statement> auto& statement) {
     auto& [from, until, is_extra, terms, sums, plan_since, earlier_plans, status] = statement;
-    auto& [allowed, credits, refunded, excess, lines] = sums;
+    auto& [allowed, credits, refunded, excess, lines, meter_lines] = sums;
     return io(field.from(from), field.until(until), field.allowed(allowed), field.credits(credits),
               field.refunded(refunded), field.excess(excess), field.is_extra(is_extra),
               field.terms(terms), field.lines(lines), field.plan_since(plan_since),
-              field.earlier_plans(earlier_plans), field.status(status));
+              field.earlier_plans(earlier_plans), field.status(status), field.meters(meter_lines));
 }
 
 bool map(auto io, schema::PlanSpan field, Of<PlanSpan> auto& span) {

@@ -28,6 +28,7 @@
 //           `checks` of an event's idempotency data; `free` of an environment
 //           QuotaRecounted; how units were paid, in usage rows, summaries and statements
 //           `restingDebt` of KeyChanged; `spent` of KeyCredited
+//           meters and named limits; a plan's `scopes`; `statements` of a portal
 //
 // A program that meets an event that it does not know can't go on. So while the nodes of a cluster
 // are upgraded one after the other, nothing of a newer format is written until all of them read it

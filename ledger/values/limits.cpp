@@ -28,8 +28,8 @@ std::uint32_t format_of_quota(const QuotaLimit& quota) {
 }
 
 std::string_view to_text(Limit limit) {
-    constexpr std::array<std::string_view, 5> names{"", "default", "quota", "account",
-                                                    "account-quota"};
+    constexpr std::array<std::string_view, 6> names{"",        "default",       "quota",
+                                                    "account", "account-quota", ""};
     return names.at(static_cast<std::size_t>(limit));
 }
 
@@ -56,6 +56,22 @@ std::int64_t window_index(Timestamp time, Duration window) {
 
 Timestamp window_end(Timestamp time, Duration window) {
     return Timestamp((window_index(time, window) + 1) * window);
+}
+
+Duration window_length(const QuotaLimit& quota) {
+    switch (quota.unit) {
+        case CalendarUnit::day:
+            return std::chrono::days(1);
+        case CalendarUnit::week:
+            return std::chrono::days(7);
+        case CalendarUnit::month:
+            return std::chrono::days(30);
+        case CalendarUnit::year:
+            return std::chrono::days(365);
+        case CalendarUnit::none:
+            break;
+    }
+    return quota.window.value_or(endless_window);
 }
 
 }}  // namespace keyledger::ledger

@@ -2,6 +2,7 @@
 // Rate limits, quotas and the windows both are counted in.
 
 #include "ledger/base/time.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -25,6 +26,14 @@ struct RateLimit {
     Duration window{};
     friend bool operator==(const RateLimit&, const RateLimit&) = default;
 };
+
+// Names a rate window's count.
+struct RateId {
+    KeyId key{};
+    std::uint64_t counter = 0;  // 0 for its rate limit, `burst_counter`, or a NamedLimit::counter
+    friend auto operator<=>(const RateId&, const RateId&) = default;
+};
+inline constexpr std::uint64_t burst_counter = 1;  // see AppliedLimit::is_burst
 
 // Stored by number: append only.
 enum class CalendarUnit : std::uint8_t { none, day, week, month, year };
@@ -68,9 +77,14 @@ struct QuotaBalance {
 };
 
 // The limits that can apply to one check. Sent between nodes by number: append only.
-enum class Limit : std::uint8_t { none, rate, quota, account_rate, account_quota };
-// Its name in the RateLimit headers.
+enum class Limit : std::uint8_t { none, rate, quota, account_rate, account_quota, named };
+// Its name in the RateLimit headers, unless it has one of its own.
 std::string_view to_text(Limit limit);
+
+// A quota that never resets counts as one with a window longer than any other.
+inline constexpr Duration endless_window = std::chrono::days(1'000'000);
+// For comparing windows. A month counts as 30 days, and a year as 365.
+Duration window_length(const QuotaLimit& quota);
 
 // "month" or "30d"; nothing if the quota never resets.
 std::optional<std::string> window_text(const QuotaLimit& quota);

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace keyledger { inline namespace ledger {
 
@@ -20,7 +21,7 @@ struct PaidUnits {
     bool is_opening = false;
     std::int64_t from_plan = 0, from_credits = 0, overage = 0;
 
-    // A note has no units. It adds up UseRow::credits_spent or UseRow::debt_refunded.
+    // A note is no part of the cost. It adds up UseRow::credits_spent, ::debt_refunded or a meter.
     bool is_note() const { return environment.starts_with('#'); }
     bool is_change() const { return used_at != Timestamp{}; }
     std::int64_t total() const {
@@ -41,6 +42,7 @@ struct PaidUnits {
 
 // What notes have in place of an environment.
 inline constexpr const char* credits_note = "#credits";
+inline constexpr std::string_view meter_note = "#meter-";  // and the meter's name
 inline std::string debt_note(Timestamp rests_since) {
     return "#debt-" + std::to_string(rests_since.time_since_epoch().count());
 }

@@ -24,6 +24,14 @@ constexpr std::uint32_t redacted_settings = personal_settings | bit_of(Setting::
                                             bit_of(Setting::allowed_origins) |
                                             bit_of(Setting::resource);
 
+// Whether it has a customer's refunds or payments of meters that an earlier event has caused.
+bool continues_meters(const Event& event) {
+    const auto* used = std::get_if<KeysUsed>(&event.body);
+    return used && event.envelope.command_events == 0 && used->flush.number == 0 &&
+           std::ranges::all_of(used->rows, [](const UseRow& row) { return !!row.billed; }) &&
+           std::ranges::any_of(used->rows, [](auto& row) { return !row.meters->uses.empty(); });
+}
+
 class EventWriter {
 public:
     EventWriter(std::string& out, const RowFilter& shows_row, PersonalData personal)
@@ -46,6 +54,7 @@ public:
         erasable("reason", envelope.reason, "/reason");
         writer_.key("data").begin_object();
         std::visit([&](const auto& body) { members(body); }, event.body);
+        if (continues_meters(event)) writer_.field("continues", true);
         writer_.end_object();
         writer_.field("leafHash", to_base64(view_of(leaf_hash)));
         write_texts(writer_.key("erased"), erased_);
@@ -124,6 +133,7 @@ private:
 
     void members(const KeyCredited& credited) {
         writer_.field("keyId", to_text(credited.key)).field("units", credited.net_units());
+        if (!credited.meter.empty()) writer_.field("meter", credited.meter);
     }
 
     void members(const KeyRotated& rotated) {
@@ -293,7 +303,43 @@ private:
         }
         writer_.end_array();
         if (!row.paid.empty()) write_paid_days(row.paid);
+        write_balances(row.use.meters.all());
         writer_.end_object();
+    }
+
+    void write_row_meters(const RowMeters& row) {
+        if (!row.exceeded.empty()) writer_.field("exceeded", row.exceeded);
+        write_balances(row.balances);
+        if (row.uses.empty()) return;
+        writer_.key("meters").begin_array();
+        for (const MeterUse& use : row.uses) {
+            writer_.begin_object().field("meter", use.meter).field("units", use.units);
+            if (use.places != 0) writer_.field("spent", use.places);
+            if (use.from_credits != 0) writer_.field("fromCredits", use.from_credits);
+            if (use.overage != 0) writer_.field("overage", use.overage);
+            if (use.used_at != Timestamp{}) writer_.field("usedAt", use.used_at);
+            writer_.end_object();
+        }
+        writer_.end_array();
+    }
+
+    void write_balances(std::span<const MeterBalance> balances) {
+        if (balances.empty()) return;
+        writer_.key("balances").begin_array();
+        for (const MeterBalance& balance : balances) {
+            writer_.begin_object().field("meter", balance.meter).field("credits", balance.credits);
+            writer_.key("windows").begin_array();
+            for (const MeterCount& count : balance.counts) {
+                writer_.begin_object().field("used", count.used);
+                if (count.window != 0) writer_.field("end", Timestamp(Duration(count.window)));
+                if (count.from_credits != 0) writer_.field("fromCredits", count.from_credits);
+                if (count.overage != 0) writer_.field("overage", count.overage);
+                if (count.awaits_recount) writer_.field("awaitsRecount", true);
+                writer_.end_object();
+            }
+            writer_.end_array().end_object();
+        }
+        writer_.end_array();
     }
 
     void write_billed_sums(const BilledUse& bill) {
@@ -455,6 +501,7 @@ private:
             writer_.field("reportedAt", row.used_at);
         else if (row.used_at != Timestamp{})
             writer_.field("usedAt", row.used_at);
+        if (row.meters) write_row_meters(*row.meters);
         if (const auto& billed = row.billed) {
             writer_.key("billed").begin_object();
             write_text_or_null(writer_.key("environment"), billed->named_environment());

@@ -3,6 +3,7 @@
 #include "ledger/rules/review.hpp"
 #include "projections/export/value_json.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -61,7 +62,10 @@ void write_subject_members(JsonWriter& writer, const NoticeRaised& raised) {
         writer.field("unusedSince", raised.subject.unused_since()).field("suspendsAt", moment);
         writer.field("final", raised.subject.is_last_warning());
     } else if (raised.type == NoticeType::quota_reached) {
-        writer.field("percent", level).field("limit", limit);
+        writer.field("percent", std::min<std::uint64_t>(level, 100)).field("limit", limit);
+        if (!raised.limit_name.empty())
+            writer.field("limitName", raised.limit_name).field("meter", raised.meter);
+        if (level > 100) writer.field("overage", level - 100);
         writer.field("resetsAt", moment == Timestamp{} ? std::nullopt : std::optional(moment));
     } else {
         writer.field("day", to_rfc3339(moment).substr(0, date_characters))

@@ -46,7 +46,10 @@ constexpr Activity log_removed{event_log_activity, 2, "Delete"};
 constexpr Activity log_stated{event_log_activity, 99, "Statement"};
 
 bool gives_units_back(const KeysUsed& used) {
-    return used.is_charge() && used.rows.front().refunded > 0;
+    if (!used.is_charge()) return false;
+    const UseRow& row = used.rows.front();
+    return row.refunded > 0 ||
+           std::ranges::any_of(row.meters->uses, [](const MeterUse& use) { return use.units < 0; });
 }
 
 Activity activity_of(NoticeType notice) {
@@ -349,6 +352,7 @@ private:
             if (!row.address.value.empty()) writer_.field("address", row.address.value);
             if (row.derived) writer_.field("derived", true);
             if (row.refunded > 0) writer_.field("refunded", row.refunded);
+            if (!row.meters->exceeded.empty()) writer_.field("exceeded", row.meters->exceeded);
             writer_.end_object().end_object();
         }
         writer_.end_array();

@@ -95,6 +95,23 @@ void write_statement_lines(JsonWriter& writer, const StatementSums& sums, bool a
     }
 }
 
+void write_meters_and_lines(JsonWriter& writer, const Statement& statement) {
+    if (statement.sums.meter_lines.empty()) return;
+    write_statement_meters(writer, statement);
+    writer.key("meterLines").begin_array();
+    for (const bool are_adjustments : {false, true}) {
+        for (const MeterLine& line : statement.sums.meter_lines) {
+            const BookedUnits& units = are_adjustments ? line.adjusted : line.used;
+            if (units == BookedUnits{}) continue;
+            MemberRun run(writer.begin_object());
+            run.text_or_null("meter", line.meter).text_or_null("plan", line.plan);
+            run.raw("adjustment", are_adjustments ? "true" : "false").number("cost", units.cost);
+            run.split(units).flush().end_object();
+        }
+    }
+    writer.end_array();
+}
+
 }  // namespace
 
 std::string statement_id(const KeyId& customer, const Statement& statement) {
@@ -125,7 +142,7 @@ std::string statement_id(const KeyId& customer, const Statement& statement) {
         for (const std::string_view name :
              {"fromPlan", "fromCredits", "overage", "status", "plans", "lines"})
             writer.field(name, nullptr);
-        return;
+        return write_meters_and_lines(writer, statement);
     }
     MemberRun run(writer);
     run.split(total_of_lines(statement.sums).used());
@@ -141,7 +158,25 @@ std::string statement_id(const KeyId& customer, const Statement& statement) {
     writer.end_array().key("lines").begin_array();
     write_statement_lines(writer, statement.sums, false);
     write_statement_lines(writer, statement.sums, true);
-    writer.end_array();
+    write_meters_and_lines(writer.end_array(), statement);
+}
+
+void write_statement_meters(JsonWriter& writer, const Statement& statement) {
+    const std::vector<MeterLine>& lines = statement.sums.meter_lines;
+    if (lines.empty()) return;
+    writer.key("meters").begin_object();
+    for (auto line = lines.begin(); line != lines.end();) {
+        MeterLine sum{line->meter};
+        for (; line != lines.end() && line->meter == sum.meter; ++line) {
+            add_booked(sum.used, line->used);
+            add_booked(sum.adjusted, line->adjusted);
+        }
+        MemberRun run(writer.key(sum.meter).begin_object());
+        run.number("cost", sum.used.cost).split(sum.used);
+        if (sum.adjusted.cost != 0) run.number("adjustments", sum.adjusted.cost);
+        run.flush().end_object();
+    }
+    writer.end_object();
 }
 
 void write_posting_members(JsonWriter& writer, const StatementsPosted& posted) {
@@ -149,7 +184,8 @@ void write_posting_members(JsonWriter& writer, const StatementsPosted& posted) {
         writer.begin_object().field("id", statement_id(customer, statement));
         write_statement_members(writer.field("customer", to_text(customer)), statement);
         // An older event reads as it always has.
-        if (statement.plan_since) write_statement_split(writer, statement);
+        if (statement.plan_since || !statement.sums.meter_lines.empty())
+            write_statement_split(writer, statement);
         writer.end_object();
     };
     writer.field("asOf", posted.as_of);

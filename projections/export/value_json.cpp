@@ -68,6 +68,7 @@ void write_portal(JsonWriter& writer, const std::optional<PortalSettings>& porta
     writer.begin_object();
     write_texts(writer.key("origins"), portal->origins);
     write_portal_page(writer, *portal);
+    if (portal->statements) writer.field("statements", *portal->statements);
     writer.end_object();
 }
 
@@ -77,6 +78,36 @@ void write_anchor_member(JsonWriter& writer, const QuotaLimit& quota) {
         writer.field("anchor", std::uint64_t{quota.anchor});
     else
         writer.field("anchor", anchor_text(quota.unit, quota.anchor));
+}
+
+void write_limit_parts(JsonWriter& writer, const NamedLimit& limit, unsigned parts) {
+    const auto has = [parts](LimitPart part) { return (parts & static_cast<unsigned>(part)) != 0; };
+    const QuotaLimit& size = limit.allowance;
+    if (has(LimitPart::kind)) writer.field("kind", limit.is_quota() ? "quota" : "rate");
+    if (has(LimitPart::meter)) writer.field("meter", limit.meter);
+    if (has(LimitPart::limit)) writer.field("limit", size.limit);
+    if (has(LimitPart::window)) writer.field("window", window_text(size).value_or("never"));
+    if (has(LimitPart::time_zone)) writer.field("timeZone", size.time_zone);
+    if (has(LimitPart::anchor) && size.anchor == 0) {
+        if (size.unit == CalendarUnit::week) writer.field("anchor", "monday");
+        if (size.unit == CalendarUnit::month) writer.field("anchor", 1);
+        if (size.unit == CalendarUnit::year) writer.field("anchor", "01-01");
+    }
+    if (has(LimitPart::anchor)) write_anchor_member(writer, size);
+    if (has(LimitPart::overdraft)) writer.field("overdraft", size.overdraft);
+    if (has(LimitPart::per)) writer.field("per", limit.is_per_key ? "key" : "customer");
+    if (has(LimitPart::except)) write_texts(writer.key("except"), limit.except);
+    if (has(LimitPart::overage)) write_overage(writer.key("overage"), limit.overage);
+}
+
+void write_meter_catalogue(JsonWriter& writer, const std::vector<Meter>& meters) {
+    writer.begin_object();
+    for (const auto& [name, scopes] : meters) {
+        writer.key(name).begin_object();
+        if (!scopes.empty()) write_texts(writer.key("scopes"), scopes);
+        writer.end_object();
+    }
+    writer.end_object();
 }
 
 // Writes a value of each type that a key's field can have.
@@ -99,6 +130,14 @@ struct SettingWriter {
     void write(const std::optional<RateLimit>& limit) { write_rate_limit(out, limit); }
     void write(const std::optional<QuotaLimit>& limit) { write_quota_limit(out, limit); }
     void write(const std::optional<QuotaOverride>& own) { write_quota_override(out, own); }
+    void write(const std::vector<OwnLimit>& limits) {
+        if (!limits.empty()) return write_own_limits(out, limits);
+        out.value(nullptr);
+    }
+    void write(const MeterAmounts& amounts) {
+        if (!amounts.empty()) return write_meter_amounts(out, amounts);
+        out.value(nullptr);
+    }
     void write(const std::vector<std::string>& texts) { write_texts(out, texts); }
     void write(const std::vector<AddressRange>& ranges) {
         out.begin_array();
@@ -196,11 +235,56 @@ void write_quota_override(JsonWriter& writer, const std::optional<QuotaOverride>
     writer.end_object();
 }
 
+void write_limit_members(JsonWriter& writer, const NamedLimit& limit, unsigned parts) {
+    const auto omit = [&](LimitPart part) { parts &= ~static_cast<unsigned>(part); };
+    if (!limit.allowance.is_calendar()) omit(LimitPart::time_zone);
+    if (limit.allowance.anchor == 0) omit(LimitPart::anchor);
+    if (limit.allowance.overdraft == 0) omit(LimitPart::overdraft);
+    if (!limit.is_per_key) omit(LimitPart::per);
+    if (limit.except.empty()) omit(LimitPart::except);
+    if (limit.overage == 0) omit(LimitPart::overage);
+    write_limit_parts(writer, limit, parts);
+}
+
+void write_own_limits(JsonWriter& writer, std::span<const OwnLimit> limits) {
+    writer.begin_object();
+    for (const auto& [parts, values] : limits) {
+        write_limit_parts(writer.key(values.name).begin_object(), values, parts);
+        writer.end_object();
+    }
+    writer.end_object();
+}
+
+void write_overage(JsonWriter& writer, std::uint64_t units) {
+    if (units == unlimited_overage)
+        writer.value("unlimited");
+    else
+        writer.value(units);
+}
+
+void write_meter_amounts(JsonWriter& writer, const MeterAmounts& amounts) {
+    writer.begin_object();
+    for (const auto& [meter, units] : amounts) writer.field(meter, units);
+    writer.end_object();
+}
+
 void write_plan_terms(JsonWriter& writer, const PlanTerms& terms) {
     writer.field("name", terms.name);
     write_rate_limit(writer.key("rateLimit"), terms.rate_limit);
     write_quota_limit(writer.key("quota"), terms.quota);
     if (terms.key_rate_limit) write_rate_limit(writer.key("keyRateLimit"), terms.key_rate_limit);
+    write_newer_plan_terms(writer, terms);
+}
+
+void write_newer_plan_terms(JsonWriter& writer, const PlanTerms& terms) {
+    if (terms.scopes) write_texts(writer.key("scopes"), *terms.scopes);
+    if (terms.named_limits.empty()) return;
+    writer.key("namedLimits").begin_object();
+    for (const NamedLimit& limit : terms.named_limits) {
+        write_limit_members(writer.key(limit.name).begin_object(), limit);
+        writer.end_object();
+    }
+    writer.end_object();
 }
 
 template <class Text>
@@ -258,6 +342,10 @@ void write_workspace_members(JsonWriter& writer, const WorkspaceDocument& docume
         writer.field("requireCustomer", document.require_customer);
     if (other ? wanted(&Document::token_from) : !document.token_from.empty())
         write_token_places(writer.key("tokenFrom"), document.token_from);
+    if (wanted(&Document::meters) && !document.meters.empty())
+        write_meter_catalogue(writer.key("meters"), document.meters);
+    else if (other && wanted(&Document::meters))
+        writer.field("meters", nullptr);
     const auto& derived = document.max_token_lifetime;
     if (!wanted(&Document::max_token_lifetime)) return;
     if (derived) {

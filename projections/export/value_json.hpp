@@ -23,8 +23,18 @@ void write_quota_override(JsonWriter& writer, const std::optional<QuotaOverride>
 // `limit`, `window` and any `timeZone`, `overdraft` and `anchor`, into an object that is open.
 void write_quota_members(JsonWriter& writer, const QuotaLimit& quota);
 
-// `name`, `rateLimit`, `quota` and any `keyRateLimit`, into an object that is open.
+// Those of `parts` that a complete limit doesn't leave at their defaults, into an open object.
+void write_limit_members(JsonWriter& writer, const NamedLimit& limit,
+                         unsigned parts = all_limit_parts);
+// Each with exactly the parts that it states.
+void write_own_limits(JsonWriter& writer, std::span<const OwnLimit> limits);
+void write_overage(JsonWriter& writer, std::uint64_t units);
+void write_meter_amounts(JsonWriter& writer, const MeterAmounts& amounts);
+
+// `name`, `rateLimit`, `quota` and any other terms that it has, into an object that is open.
 void write_plan_terms(JsonWriter& writer, const PlanTerms& terms);
+// Only its `scopes` and `namedLimits`, if it has any.
+void write_newer_plan_terms(JsonWriter& writer, const PlanTerms& terms);
 
 // Writes the fields in the set `which` into an open object, in the order of Setting.
 template <class Text>

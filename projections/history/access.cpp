@@ -218,7 +218,8 @@ std::vector<AccessItem> AccessSearch::judged(const AccessRowKey& row, std::size_
         const std::string scope(question_.scope ? *question_.scope : held);
         const auto is_newer = [&](const auto& change) { return change.first > state.seq; };
         const bool has_newer_rules =
-            state.settings.resource && std::ranges::any_of(rule_changes(row.slug), is_newer);
+            (state.settings.resource && std::ranges::any_of(rule_changes(row.slug), is_newer)) ||
+            !standings_.plan_changes(state.workspace, state.settings.plan).empty();
         // Of a key that nothing has happened to yet, its making says all.
         if (state.seq <= question_.as_of && state.revision == 1 && !is_without &&
             standings_.changes(state).empty() && !has_newer_rules) {
@@ -266,7 +267,7 @@ std::vector<AccessItem> AccessSearch::items_of(const AccessRowKey& row, Walk wal
 void AccessSearch::add_period(Walk& walk, Timestamp end) {
     if (!question_.begin || !walk.since) return;
     const Timestamp from = std::max(begun(walk.state, walk.time), question_.begin->at);
-    const auto shared_expiry = standings_.after(walk.state, walk.seq).expires_at;
+    const auto shared_expiry = standings_.rewind(walk.state, walk.seq).expires_at;
     const Timestamp to = std::min({end, walk.state.settings.expires_at.value_or(end),
                                    shared_expiry.value_or(end)});
     if (from >= to) return;
@@ -312,9 +313,8 @@ std::optional<AccessItem> AccessSearch::item_of(const AccessRowKey& row, const K
 }
 
 // The question is what the key could do at all, so the client's address and origin don't count.
-bool AccessSearch::is_able(const KeyState& key, std::string_view scope, std::uint64_t seq,
-                           Timestamp at) {
-    if (standings_.after(key, seq).outcome(at) != Outcome::valid) return false;
+bool AccessSearch::is_able(KeyState& key, std::string_view scope, std::uint64_t seq, Timestamp at) {
+    if (standings_.rewind(key, seq).outcome(at) != Outcome::valid) return false;
     const WorkspaceDocument& workspace = rules_at(key.workspace, seq);
     // Unless one scope is asked for, a wildcard counts as long as any part of it is left.
     const std::vector<std::string> parts = usable_parts(key, scope, seq);
@@ -367,12 +367,19 @@ bool AccessSearch::go_on(Walk& walk, const AccessRowKey& row, std::size_t events
     return true;
 }
 
-// Passes the changes in the standing of the key's account before the event `end`.
+// Passes the changes in the standing of the key's account, and in its plan, before the event `end`.
 bool AccessSearch::pass_standings(Walk& walk, std::uint64_t end) {
     const AccountStandings::Changes& changes = standings_.changes(walk.state);
-    for (auto at = changes.upper_bound(walk.seq); at != changes.end() && at->first < end; ++at)
-        if (!pass_event(walk, at->first)) return false;
-    return true;
+    const auto& of_plan = standings_.plan_changes(walk.state.workspace, walk.state.settings.plan);
+    const auto next_in = [&](const auto& all) {
+        const auto next = all.upper_bound(walk.seq);
+        return next == all.end() ? end : next->first;
+    };
+    for (;;) {
+        const std::uint64_t seq = std::min(next_in(changes), next_in(of_plan));
+        if (seq >= end) return true;
+        if (!pass_event(walk, seq)) return false;
+    }
 }
 
 bool AccessSearch::pass_event(Walk& walk, std::uint64_t seq) {
@@ -401,10 +408,7 @@ bool AccessSearch::pass_event(Walk& walk, std::uint64_t seq) {
 
 std::vector<std::string> AccessSearch::usable_parts(const KeyState& key, std::string_view scope,
                                                     std::uint64_t seq) {
-    std::vector<std::string> parts{std::string(scope)};
-    if (const auto* limit = scope_limit(rules_at(key.workspace, seq), key.settings.resource))
-        parts = common_scopes(parts, *limit);
-    return parts;
+    return within_scope_limits(key, rules_at(key.workspace, seq), {std::string(scope)});
 }
 
 const History::ScopeRules& AccessSearch::rule_changes(std::string_view slug) {

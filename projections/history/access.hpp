@@ -141,9 +141,9 @@ private:
     // These return false if an event can't be read.
     bool pass_standings(Walk& walk, std::uint64_t end);
     bool pass_event(Walk& walk, std::uint64_t seq);
-    // `key` is as it stood after the event `seq`.
-    bool is_able(const KeyState& key, std::string_view scope, std::uint64_t seq, Timestamp at);
-    // The parts of `scope` that the limit for the key's resource leaves.
+    // `key` is as it stood after the event `seq`, and gets the scopes of its plans as of then.
+    bool is_able(KeyState& key, std::string_view scope, std::uint64_t seq, Timestamp at);
+    // The parts of `scope` that the limits for the key's resource and plans leave.
     std::vector<std::string> usable_parts(const KeyState& key, std::string_view scope,
                                           std::uint64_t seq);
     const History::ScopeRules& rule_changes(std::string_view slug);

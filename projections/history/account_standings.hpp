@@ -1,6 +1,6 @@
 #pragma once
-// Tells when a key's account was suspended, closed or to expire, which the key's own events don't
-// show.
+// Tells when a key's account was suspended, closed or to expire, and which scopes plans have
+// allowed. The key's own events show neither.
 
 #include "ledger/rules/account_standing.hpp"
 #include "projections/history/history.hpp"
@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 
 namespace keyledger { inline namespace projections {
 
@@ -18,12 +19,17 @@ class AccountStandings {
 public:
     // By the seq of each event that changed the standing.
     using Changes = std::map<std::uint64_t, AccountStanding>;
+    using ScopeChanges = std::map<std::uint64_t, SharedList<std::string>>;
 
     AccountStandings(const History& history, const Tables& tables)
         : history_(history), tables_(tables) {}
 
     // The standing of the account that `key` names, after the event `seq`.
     AccountStanding after(const KeyState& key, std::uint64_t seq);
+    // The same, but it also gives `key` the scopes that its plan and its account's allowed then.
+    AccountStanding rewind(KeyState& key, std::uint64_t seq);
+    // Empty if the plan never had `scopes`.
+    const ScopeChanges& plan_changes(const std::string& workspace, const std::string& plan);
     // Empty if the key has no account.
     const Changes& changes(const KeyState& key);
     // Returns how many events were read since the last call.
@@ -33,6 +39,7 @@ private:
     const History& history_;
     const Tables& tables_;
     std::map<std::optional<KeyId>, Changes> known_;
+    std::map<std::string, ScopeChanges> plans_;  // by "workspace/plan"
     std::size_t events_read_ = 0;
 };
 

@@ -3,10 +3,10 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/policy/token_bounds.hpp"
 #include "ledger/rules/account_standing.hpp"
+#include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/overloaded.hpp"
-#include "ledger/rules/quota.hpp"
 
 #include <algorithm>
 #include <array>
@@ -23,7 +23,8 @@ struct Origins {
     std::uint64_t created = 0, scopes = 0;
     std::array<std::uint64_t, settings_count> settings{};
     std::uint64_t rate_limit = 0, quota = 0;  // those in force
-    std::uint64_t account_quota = 0, account_expiry = 0, account_closing = 0;
+    std::uint64_t plan_scopes = 0, account_scopes = 0, account_plan = 0;
+    std::uint64_t account_quota = 0, account_expiry = 0, account_closing = 0, named_limits = 0;
     std::optional<std::uint64_t> suspension, revocation, account_suspension;
     std::optional<std::uint64_t> ending;  // of the secret: the rotation that says when
     std::optional<Timestamp> ends;
@@ -73,6 +74,18 @@ Origins origins_of(const History& history, const KeyId& key, std::uint64_t as_of
     return origins;
 }
 
+// The newest event after `seq` that changed this term of the key's plan; or else `seq`.
+std::uint64_t origin_in_plan(const History& history, const KeyState& key, auto term,
+                             std::uint64_t seq) {
+    if (key.settings.plan.empty()) return seq;
+    for (const auto at : history.plan_events(key.workspace, key.settings.plan, key.plan.seq)) {
+        const std::optional<PastEvent> past = at > seq ? history.event(at) : std::nullopt;
+        const auto* set = past ? std::get_if<PlanSet>(&past->event.body) : nullptr;
+        if (set && set->before.*term != set->after.*term) seq = at;
+    }
+    return seq;
+}
+
 // The newest event that decided a limit in force, which may be one of the key's plan.
 std::uint64_t origin_of_limit(const History& history, const KeyState& key, const Origins& origins,
                               Setting limit) {
@@ -80,17 +93,18 @@ std::uint64_t origin_of_limit(const History& history, const KeyState& key, const
     if (limit == Setting::quota) seq = std::max(seq, origins.of(Setting::quota_override));
     if ((present_settings(key.settings) & bit_of(limit)) != 0 || key.settings.plan.empty())
         return seq;
-    const bool is_quota = limit == Setting::quota;
     seq = std::max(seq, origins.of(Setting::plan));
-    if (is_quota) seq = std::max(seq, origins.of(Setting::billing_anchor));
-    for (const auto at : history.plan_events(key.workspace, key.settings.plan, key.plan.seq)) {
-        const std::optional<PastEvent> past = at > seq ? history.event(at) : std::nullopt;
-        const auto* set = past ? std::get_if<PlanSet>(&past->event.body) : nullptr;
-        if (set && (is_quota ? set->before.quota != set->after.quota
-                             : set->before.rate_limit != set->after.rate_limit))
-            seq = at;
-    }
-    return seq;
+    if (limit != Setting::quota) return origin_in_plan(history, key, &PlanTerms::rate_limit, seq);
+    seq = std::max(seq, origins.of(Setting::billing_anchor));
+    return origin_in_plan(history, key, &PlanTerms::quota, seq);
+}
+
+// The newest event that changed any of a customer's named limits.
+std::uint64_t origin_of_named(const History& history, const KeyState& key, const Origins& origins) {
+    if (key.named_limits().empty()) return 0;
+    const auto seq = std::max({origins.of(Setting::named_limits), origins.of(Setting::overage_caps),
+                               origins.of(Setting::plan), origins.of(Setting::billing_anchor)});
+    return origin_in_plan(history, key, &PlanTerms::named_limits, seq);
 }
 
 // Cites the workspace's event if its limit denies a scope that the key has. Otherwise it is the
@@ -145,7 +159,8 @@ public:
           question_(question),
           account_(account) {}
 
-    Explanation explained(const DerivedClaims* derived, std::span<const ExplainedRule> of_admin) {
+    Explanation explained(const DerivedClaims* derived, std::span<const ExplainedRule> of_admin,
+                          std::span<const MeterAmount> meters) {
         explanation_.secret_version = secret_.version;
         for (const Outcome outcome : {Outcome::malformed, Outcome::unknown}) {
             explanation_.rules.push_back({outcome, RuleResult::not_asked, {}, {}});
@@ -178,8 +193,7 @@ public:
             }
             add(std::move(explained));
         }
-        add(rate());
-        add(quota());
+        add_limits(meters);
         return std::move(explanation_);
     }
 
@@ -277,56 +291,108 @@ private:
     // What is missing, or else what the key holds.
     ExplainedRule scopes_described(ExplainedRule rule) const {
         KeyState key = past_.state;
+        terms().standing().limit_scopes_of(key);
         apply_scope_limit(key, workspace_);
         const auto missing = missing_scopes(key, workspace_, question_.scopes);
         rule.detail = missing.empty() ? listed(key.scopes) : listed(missing);
         rule.event = origins_.scopes;
+        if (account_ && is_denied_by(account_->state.plan)) {
+            rule.plan = account_->state.settings.plan;
+            rule.event = origins_.account_scopes;
+            if (rule.event == origins_.account_plan) rule.account = account_->state.id;
+        } else if (is_denied_by(key.plan)) {
+            rule.plan = key.settings.plan;
+            rule.event = origins_.plan_scopes;
+        }
         return rule;
     }
 
-    ExplainedRule rate() const {
-        const KeyState& key = past_.state;
+    // Whether the plan withholds a scope that the key has and is asked for, or all that it has.
+    bool is_denied_by(const PlanLimits& plan) const {
+        if (!plan.scopes) return false;
+        const std::vector<std::string> granted = granted_scopes(past_.state, workspace_);
+        if (!granted.empty() && common_scopes(granted, plan.scopes.all()).empty()) return true;
+        return std::ranges::any_of(question_.scopes, [&](std::string_view wanted) {
+            return covers(granted, wanted) && !covers(plan.scopes.all(), wanted);
+        });
+    }
+
+    // Shows one rate and one quota: the first that denies, or else the first that applies.
+    void add_limits(std::span<const MeterAmount> asked) {
+        MeterAmounts meters;
+        for (const Meter& meter : workspace_.meters) {
+            if (const MeterAmount* amount = find_amount_on(asked, meter.name))
+                meters.push_back(*amount);
+            else if (meter.lists_any(question_.scopes))
+                meters.push_back({meter.name, 1});
+            else if (is_spent(meter.name))
+                explanation_.spent_meters.push_back(meter.name);
+        }
+        ExplainedRule rate{Outcome::rate_limited, RuleResult::passed, {}, {}};
+        ExplainedRule quota{Outcome::quota_exceeded, RuleResult::passed, {}, {}};
+        terms().each_limit({.cost = 1, .meters = meters}, [&](const AppliedLimit& limit) {
+            ExplainedRule& shown = limit.rate ? rate : quota;
+            if (shown.result == RuleResult::failed) return;
+            ExplainedRule rule = limit_described(limit);
+            if (rule.result == RuleResult::failed || !(shown.rate_limit || shown.quota))
+                shown = std::move(rule);
+        });
+        add(std::move(rate));
+        add(std::move(quota));
+    }
+
+    bool is_spent(const std::string& meter) const {
+        const MeterAmounts one_unit{{meter, 1}};
+        bool denies = false;
+        terms().each_limit({.cost = 1, .meters = one_unit}, [&](const AppliedLimit& limit) {
+            if (limit.named && limit.named->meter == meter)
+                denies = denies || limit_described(limit).result == RuleResult::failed;
+        });
+        return denies;
+    }
+
+    ExplainedRule limit_described(const AppliedLimit& limit) const {
+        ExplainedRule rule{limit.denial(), RuleResult::not_asked, std::string(not_in_ledger), {}};
+        cite_source(limit, rule);
+        if (limit.rate) {
+            rule.rate_limit = *limit.rate;
+            return rule;
+        }
+        rule.quota = *limit.quota;
+        const PastKey& holder = limit.is_shared ? *account_ : past_;
+        const QuotaStanding standing = limit.standing_in(holder.use, at_);
+        if (!holder.has_all_uses || !standing.is_known) return rule;
+        const bool fits = std::cmp_greater_equal(standing.room(limit.overage()), limit.units);
+        rule.result = fits ? RuleResult::passed : RuleResult::failed;
+        rule.detail = std::to_string(standing.remaining(limit.overage()));
+        return rule;
+    }
+
+    // Adds the event, the account and the plan that the limit comes from.
+    void cite_source(const AppliedLimit& limit, ExplainedRule& rule) const {
         const KeyTerms held = terms();
-        const KeyState* account = held.account;
-        // The account's rate limit is shown if the key has none.
-        const RateLimit* limit = held.rate ? held.rate : held.account_rate;
-        if (!limit) return {Outcome::rate_limited, RuleResult::passed, {}, {}};
-        const auto is = [&](const std::optional<RateLimit>& one) { return one && &*one == limit; };
-        ExplainedRule rule{Outcome::rate_limited, RuleResult::not_asked, std::string(not_in_ledger),
-                           {}};
-        rule.rate_limit = *limit;
-        if (is(key.rate_limit())) rule.event = origins_.rate_limit;
-        if (account && is(account->rate_limit())) rule.account = account->id;
-        for (const KeyState* one : {&key, account})
-            if (one && (is(one->plan.rate_limit) || is(one->plan.key_rate_limit)))
-                rule.plan = one->settings.plan;
-        return rule;
-    }
-
-    ExplainedRule quota_of(const PastKey& key, const QuotaLimit* limit,
-                           std::uint64_t set_by) const {
-        if (!limit) return {Outcome::quota_exceeded, RuleResult::passed, {}, {}};
-        ExplainedRule rule{Outcome::quota_exceeded, RuleResult::not_asked,
-                           std::string(not_in_ledger), set_by};
-        rule.quota = *limit;
-        if (!key.state.settings.quota) rule.plan = key.state.settings.plan;
-        if (!key.has_all_uses) return rule;
-        const std::int64_t left = quota_remaining(*limit, key.use, at_);
-        rule.result = left > 0 ? RuleResult::passed : RuleResult::failed;
-        rule.detail = std::to_string(left);
-        return rule;
-    }
-
-    // The account's quota is shown if it alone denies, or if the key has none.
-    ExplainedRule quota() const {
-        const KeyTerms held = terms();
-        ExplainedRule own = quota_of(past_, held.quota, origins_.quota);
-        if (!held.account_quota) return own;
-        ExplainedRule shared = quota_of(*account_, held.account_quota, origins_.account_quota);
-        own.limit = Limit::quota;
-        shared.limit = Limit::account_quota;
-        const bool denies = shared.result == RuleResult::failed && own.result != RuleResult::failed;
-        return denies || !held.quota ? shared : own;
+        if (limit.named) {
+            const KeySettings& settings = held.payer().settings;
+            const auto is_own = [&](const OwnLimit& own) {
+                return own.values.name == limit.name() && own.has(LimitPart::limit);
+            };
+            rule.event = origins_.named_limits;
+            rule.account = held.payer().id;
+            rule.limit_name = limit.name();
+            rule.meter = limit.named->meter;
+            if (std::ranges::none_of(settings.named_limits, is_own)) rule.plan = settings.plan;
+        } else if (limit.quota) {
+            rule.event = limit.is_shared ? origins_.account_quota : origins_.quota;
+            if (held.quota(Limit::account_quota)) rule.limit = limit.which;
+            if (!held.holder(limit).settings.quota) rule.plan = held.holder(limit).settings.plan;
+        } else {
+            const auto is = [&](const auto& one) { return one && &*one == limit.rate; };
+            if (is(held.key->rate_limit())) rule.event = origins_.rate_limit;
+            if (limit.is_shared) rule.account = held.payer().id;
+            for (const KeyState* one : {held.key, held.account})
+                if (one && (is(one->plan.rate_limit) || is(one->plan.key_rate_limit)))
+                    rule.plan = one->settings.plan;
+        }
     }
 
     PastKey past_;
@@ -359,7 +425,8 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
                                    Timestamp at, const Question& question,
                                    std::optional<std::uint32_t> secret_version,
                                    const PastKey* account, const DerivedClaims* derived,
-                                   std::span<const ExplainedRule> of_admin) {
+                                   std::span<const ExplainedRule> of_admin,
+                                   std::span<const MeterAmount> meters) {
     const std::vector<Secret>& secrets = key.state.secrets;
     const auto secret = secret_version
                             ? std::ranges::find(secrets, *secret_version, &Secret::version)
@@ -373,15 +440,31 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
     origins.quota = origin_of_limit(history, key.state, origins, Setting::quota);
     origins.scopes =
         origin_of_scopes(history.scope_rules(slug, as_of), key.state, question, origins.scopes);
+    origins.plan_scopes =
+        origin_in_plan(history, key.state, &PlanTerms::scopes, origins.of(Setting::plan));
+    std::optional<PastKey> moved;
     if (account) {
-        const Origins shared = origins_of(history, account->state.id, as_of, 1);
+        Origins shared = origins_of(history, account->state.id, as_of, 1);
+        // Checks don't wait for the event that starts the next plan.
+        if (is_next_plan_due(account->state, at)) {
+            const auto next = history.plan_at(slug, account->state.settings.next_plan, as_of);
+            if (!next) return {};
+            account = &moved.emplace(*account);
+            anticipate_next_plan(moved->state, moved->use, Plans(std::vector{*next}), at);
+            shared.settings[static_cast<std::size_t>(Setting::plan)] =
+                shared.of(Setting::next_plan);
+        }
+        origins.account_plan = shared.of(Setting::plan);
+        origins.account_scopes =
+            origin_in_plan(history, account->state, &PlanTerms::scopes, origins.account_plan);
         origins.account_quota = origin_of_limit(history, account->state, shared, Setting::quota);
+        origins.named_limits = origin_of_named(history, account->state, shared);
         origins.account_expiry = shared.of(Setting::expires_at);
         origins.account_closing = shared.of(Setting::closed_at);
         origins.account_suspension = shared.suspension;
     }
     return Explainer(key, *secret, std::move(workspace->document), origins, at, question, account)
-        .explained(derived, of_admin);
+        .explained(derived, of_admin, meters);
 }
 
 }}  // namespace keyledger::projections

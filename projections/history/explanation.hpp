@@ -35,6 +35,7 @@ struct ExplainedRule {
     std::optional<QuotaLimit> quota{};
     std::string plan{};
     Doubt doubt = Doubt::none;
+    std::string limit_name{}, meter{};  // of a named limit
 };
 
 struct Explanation {
@@ -42,6 +43,8 @@ struct Explanation {
     Outcome code = Outcome::valid;     // of the first rule that failed
     std::vector<ExplainedRule> rules;  // all, in the order in which they are asked
     Doubt doubt = Doubt::none;         // why `code` may be wrong
+    // Meters that the check doesn't count on, and whose quota would deny one that does.
+    std::vector<std::string> spent_meters{};
 };
 
 // `detail` of what a rate window would have said: windows are counted in memory alone.
@@ -53,11 +56,13 @@ inline constexpr std::string_view by_derived_token = "derived_token";
 // taken to have happened in between. By that version of its secret, or the newest. Nothing if the
 // log can't be read, or the key has no such secret. `account` is the key's at that event.
 // `of_admin` are the results of explain_admin(), which replace those of the same rules.
+// The check counts `meters`, and one unit on the other meters of its scopes.
 std::optional<Explanation> explain(const History& history, const PastKey& key, std::uint64_t as_of,
                                    Timestamp at, const Question& question,
                                    std::optional<std::uint32_t> secret_version = {},
                                    const PastKey* account = nullptr,
                                    const DerivedClaims* derived = nullptr,
-                                   std::span<const ExplainedRule> of_admin = {});
+                                   std::span<const ExplainedRule> of_admin = {},
+                                   std::span<const MeterAmount> meters = {});
 
 }}  // namespace keyledger::projections

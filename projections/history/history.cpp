@@ -60,7 +60,8 @@ std::uint64_t end_of_quota_change(const History& history, const KeyState& key, s
     const auto past = seq == key.seq || seq == key.plan.seq ? history.event(seq) : std::nullopt;
     if (!past || past->event.envelope.command_events < 2) return seq;
     const auto* changed = std::get_if<KeyChanged>(&past->event.body);
-    const bool may_recount = seq == key.plan.seq || (changed && changed->changes_quota());
+    const bool may_recount = seq == key.plan.seq || (changed && changed->changes_quota()) ||
+                             !key.named_limits().empty();
     return may_recount ? seq + past->event.envelope.command_events - 1 : seq;
 }
 
@@ -84,7 +85,7 @@ public:
             const Envelope& envelope = read->event.envelope;
             if (envelope.seq > key.seq) evolve(past.use, key, *set, envelope.time);
             evolve(plan_, *set, envelope.seq, envelope.time);
-            had_quota = had_quota || plan_.terms.quota;
+            had_quota = had_quota || plan_.terms.quota || !plan_.terms.named_limits.empty();
         }
         apply_plan(key, &plan_);
         return true;
@@ -289,7 +290,8 @@ std::optional<PastKey> History::told(std::span<const std::uint64_t> seqs, std::u
             if (!plans.catch_up(*past, at, had_quota)) return {};
             go_on(*past, *read);
         }
-        had_quota = had_quota || (past && past->state.quota());
+        had_quota = had_quota ||
+                    (past && (past->state.quota() || !past->state.settings.named_limits.empty()));
     }
     if (past && !plans.catch_up(*past, until, had_quota)) return {};
     return past;

@@ -2,8 +2,8 @@
 
 #include "ledger/rules/judge.hpp"
 #include "ledger/rules/key_terms.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
-#include "ledger/values/calendar.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -16,11 +16,13 @@ namespace {
 
 constexpr std::int64_t no_quota_bound = std::numeric_limits<std::int64_t>::max();
 
-std::int64_t units_left(const KeyStanding& standing, Refuser whose) {
+// Of the quota with that name, or `absent` if there is none.
+std::int64_t units_left(const KeyStanding& standing, Refuser whose, std::string_view name = {},
+                        std::int64_t absent = no_quota_bound) {
     const PastKey* payer = standing.of(whose);
-    if (!payer) return no_quota_bound;
-    const auto& quota = payer->state.quota();
-    return quota ? quota_remaining(*quota, payer->use, standing.at) : no_quota_bound;
+    if (!payer) return absent;
+    const auto quota = find_quota(payer->state, name);
+    return quota ? standing_of(*quota, payer->use, standing.at).room(*quota) : absent;
 }
 
 // Nothing if retention has removed it, an edge reported it late, or too many checks follow it.
@@ -56,6 +58,7 @@ public:
           seq_(std::max(history.seq_at(cause.last, applied).value_or(0), key_.created_seq)) {}
 
     void explain() {
+        if (row_ && !row_->meters->exceeded.empty()) return named();
         cause_.by = refuser_of(cause_.code, cause_.now);
         switch (cause_.code) {
             case Outcome::revoked:
@@ -141,7 +144,7 @@ private:
     bool may_be_refilled(Refuser whose) const {
         const PastKey* payer = cause_.now.of(whose);
         return payer && (std::max(payer->state.seq, payer->state.plan.seq) > seq_ ||
-                         start_of_quota(payer->state, cause_.now.at) > cause_.last);
+                         start_of_quota(payer->state.quota(), cause_.now.at) > cause_.last);
     }
 
     static KeyTerms terms_under(const KeyStanding& standing, const WorkspaceDocument& document) {
@@ -149,13 +152,39 @@ private:
                 standing.account ? &standing.account->state : nullptr};
     }
 
+    static double speed(const RateLimit& limit) {
+        return limit.limit / static_cast<double>(limit.window.count());
+    }
+
+    void named() {
+        cause_.exceeded = row_->meters->exceeded;
+        const KeyStanding then = standing_then();
+        const NamedLimit* before = then.named_limit(cause_.exceeded);
+        const NamedLimit* now = cause_.now.named_limit(cause_.exceeded);
+        cause_.by = before && before->is_per_key ? Refuser::key : Refuser::account;
+        if (before && !before->is_quota())
+            (before->is_per_key ? cause_.rate_limit : cause_.account_rate_limit) = before->rate;
+        const auto room = [&](const KeyStanding& when) {
+            return units_left(when, Refuser::account, cause_.exceeded, 0);
+        };
+        if (!now || now->is_quota() != (cause_.code == Outcome::quota_exceeded))
+            cause_.is_resolved = true;
+        else if (now->is_quota())
+            cause_.is_resolved = room(cause_.now) > std::max<std::int64_t>(room(then), 0) ||
+                                 terms_under(cause_.now, workspace_at(applied_)).is_free;
+        else
+            cause_.is_resolved =
+                before && !before->is_quota() && speed(now->rate) > speed(before->rate);
+    }
+
     void rate() {
         const KeyStanding standing = standing_then();
         const WorkspaceDocument before = workspace_at(seq_), after = workspace_at(applied_);
         const KeyTerms then = terms_under(standing, before), terms = terms_under(cause_.now, after);
-        const bool is_burst = then.burst && exceeded_of_two(*then.rate) == Refuser::account;
-        const RateLimit* own = is_burst ? then.burst : then.rate;
-        const RateLimit* shared = then.account_rate;
+        const bool is_burst =
+            then.rate(Limit::rate, true) && exceeded_of_two(*then.rate()) == Refuser::account;
+        const RateLimit* own = is_burst ? then.rate(Limit::rate, true) : then.rate();
+        const RateLimit* shared = then.rate(Limit::account_rate);
         if (own) cause_.rate_limit = *own;
         if (shared) cause_.account_rate_limit = *shared;
         if (own && shared)
@@ -164,11 +193,9 @@ private:
             cause_.by = own ? Refuser::key : Refuser::account;
         const RateLimit* exceeded = cause_.by == Refuser::key ? own : shared;
         if (cause_.by == Refuser::unknown || !exceeded) return;
-        const RateLimit* own_now = is_burst ? terms.burst : terms.rate;
-        const RateLimit* now = cause_.by == Refuser::key ? own_now : terms.account_rate;
-        const auto speed = [](const RateLimit& limit) {
-            return limit.limit / static_cast<double>(limit.window.count());
-        };
+        const RateLimit* own_now = is_burst ? terms.rate(Limit::rate, true) : terms.rate();
+        const RateLimit* now =
+            cause_.by == Refuser::key ? own_now : terms.rate(Limit::account_rate);
         cause_.is_resolved = !now || speed(*now) > speed(*exceeded);
     }
 
@@ -191,9 +218,19 @@ private:
         std::istringstream listed(row_->scope);
         for (std::string name; std::getline(listed, name, ',');) names.push_back(name);
         const std::vector<std::string_view> asked(names.begin(), names.end());
-        auto missing = missing_scopes(key_, workspace_at(applied_), asked);
+        const auto missing_under = [&](const KeyStanding& standing, std::uint64_t seq) {
+            const WorkspaceDocument workspace = workspace_at(seq);
+            KeyState key = standing.key.state;
+            terms_under(standing, workspace).standing().limit_scopes_of(key);
+            auto lacking = missing_scopes(key, workspace, asked);
+            key = standing.key.state;
+            key.plan.scopes = {};
+            if (missing_scopes(key, workspace, asked) != lacking) cause_.by = Refuser::plan;
+            return lacking;
+        };
+        auto missing = missing_under(cause_.now, applied_);
         if (missing.empty()) {
-            missing = missing_scopes(standing_then().key.state, workspace_at(seq_), asked);
+            missing = missing_under(standing_then(), seq_);
             cause_.is_resolved = !missing.empty();
             if (missing.empty()) cause_.by = Refuser::derived_token;
         }
@@ -238,6 +275,13 @@ const PastKey* KeyStanding::of(Refuser by) const {
     return by == Refuser::key ? &key : nullptr;
 }
 
+const NamedLimit* KeyStanding::named_limit(const std::string& name) const {
+    if (!account) return nullptr;
+    const auto limits = account->state.named_limits();
+    const auto found = std::ranges::find(limits, name, &NamedLimit::name);
+    return found == limits.end() ? nullptr : &*found;
+}
+
 Refuser refuser_of(Outcome code, const KeyStanding& standing) {
     for (const Refuser whose : {Refuser::account, Refuser::key}) {
         const PastKey* one = standing.of(whose);
@@ -252,15 +296,6 @@ Refuser refuser_of(Outcome code, const KeyStanding& standing) {
             return whose;
     }
     return Refuser::unknown;
-}
-
-Timestamp start_of_quota(const KeyState& key, Timestamp now) {
-    const auto& quota = key.quota();
-    if (!quota) return {};
-    const QuotaLimit& limit = *quota;
-    return quota_window_start(limit, now, [&](Timestamp time) {
-        return calendar_end(limit.unit, limit.time_zone, time, limit.anchor);
-    });
 }
 
 void explain_refusals(const History& history, std::uint64_t applied, Timestamp until,

@@ -12,7 +12,7 @@
 namespace keyledger { inline namespace projections {
 
 // Whose state or limit refuses a check. `secret` is a replaced token of a key that still works.
-enum class Refuser : std::uint8_t { unknown, key, account, secret, derived_token };
+enum class Refuser : std::uint8_t { unknown, key, account, secret, derived_token, plan };
 
 struct KeyStanding {
     PastKey key{};
@@ -21,6 +21,7 @@ struct KeyStanding {
 
     // Null unless it names the key, or an account that the key has.
     const PastKey* of(Refuser by) const;
+    const NamedLimit* named_limit(const std::string& name) const;
 };
 
 struct HeaviestKey {
@@ -43,13 +44,11 @@ struct RefusalCause {
     std::vector<std::string> values{};        // the missing scopes, or what the key allows
     std::optional<RateLimit> rate_limit{}, account_rate_limit{};  // at the newest refusal
     std::optional<HeaviestKey> heaviest{};                        // in the account's quota
+    std::string exceeded{};  // the named limit of the newest refusal
 };
 
 // Unknown unless this state refuses every check with that code, whatever the check asks for.
 Refuser refuser_of(Outcome code, const KeyStanding& standing);
-
-// When the current window began; 1970 if there is none.
-Timestamp start_of_quota(const KeyState& key, Timestamp now);
 
 // Fills in what follows `cause.now`. The newest refusal lies between `cause.last` and `until`.
 void explain_refusals(const History& history, std::uint64_t applied, Timestamp until,

@@ -6,7 +6,7 @@
 #include "projections/history/history.hpp"
 #include "projections/tables/tables.hpp"
 
-#include <forward_list>
+#include <map>
 
 namespace keyledger { inline namespace projections {
 
@@ -17,9 +17,10 @@ public:
     StoredKeys(const Tables& tables, const History* history) : tables_(tables), history_(history) {}
 
     const KeyState* key(const KeyId& id) const override {
+        if (const auto known = copies_.find(id); known != copies_.end()) return &known->second;
         const ReadGuard reading = tables_.read();
         const KeyEntry* entry = tables_.find_key(id);
-        return entry ? &copies_.emplace_front(entry->state()) : nullptr;
+        return entry ? &copies_.emplace(id, entry->state()).first->second : nullptr;
     }
 
     std::optional<Envelope> envelope(std::uint64_t seq) const override {
@@ -66,7 +67,7 @@ public:
 private:
     const Tables& tables_;
     const History* history_;
-    mutable std::forward_list<KeyState> copies_;
+    mutable std::map<KeyId, KeyState> copies_;
     mutable std::shared_ptr<const IdentityState> identity_;
 };
 

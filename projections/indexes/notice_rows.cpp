@@ -19,13 +19,15 @@ std::string named_row(std::string_view prefix, const Uuid& id) {
     return std::string(prefix).append(id.begin(), id.end());
 }
 
-std::string announced_row(const KeyId& key, NoticeType type) {
-    return named_row("notice.", key.uuid) + static_cast<char>(type);
+std::string announced_row(const NoticeRaised& notice) {
+    std::string key = named_row("notice.", notice.of_key.uuid) + static_cast<char>(notice.type);
+    if (!notice.limit_name.empty()) key += ':' + notice.limit_name + ':' + notice.meter + ':';
+    return key;
 }
 
 // A row of its own, because older programs would ignore a longer announced_row().
-std::string announced_seq_row(const KeyId& key, NoticeType type) {
-    return announced_row(key, type) + "seq";
+std::string announced_seq_row(const NoticeRaised& notice) {
+    return announced_row(notice) + "seq";
 }
 
 std::string cursor_row(const WebhookId& id) {
@@ -51,13 +53,13 @@ std::vector<std::uint64_t> numbers_in_row(const EventLog& log, const std::string
 
 void append_notice_rows(std::vector<Row>& rows, const Event& event) {
     if (const auto* raised = std::get_if<NoticeRaised>(&event.body)) {
-        Row row{Family::meta, announced_row(raised->of_key, raised->type), {}};
+        Row row{Family::meta, announced_row(*raised), {}};
         const auto moment = raised->subject.moment.time_since_epoch().count();
         append_u64(row.value, static_cast<std::uint64_t>(moment));
         append_u64(row.value, raised->subject.level);
         append_u64(row.value, raised->subject.limit);
         rows.push_back(std::move(row));
-        rows.push_back({Family::meta, announced_seq_row(raised->of_key, raised->type), {}});
+        rows.push_back({Family::meta, announced_seq_row(*raised), {}});
         append_u64(rows.back().value, event.envelope.seq);
     } else if (const auto* set = std::get_if<WebhookSet>(&event.body)) {
         Row row{Family::meta, named_row(exists_rows, set->webhook.uuid), {}};
@@ -75,13 +77,13 @@ void append_notice_rows(std::vector<Row>& rows, const Event& event) {
     }
 }
 
-std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type,
+std::optional<NoticeSubject> announced(const EventLog& log, const NoticeRaised& notice,
                                        std::uint64_t since) {
     if (since > 0) {
-        const std::vector<std::uint64_t> seq = numbers_in_row(log, announced_seq_row(key, type));
+        const std::vector<std::uint64_t> seq = numbers_in_row(log, announced_seq_row(notice));
         if (seq.empty() || seq.front() < since) return {};
     }
-    const std::vector<std::uint64_t> numbers = numbers_in_row(log, announced_row(key, type));
+    const std::vector<std::uint64_t> numbers = numbers_in_row(log, announced_row(notice));
     if (numbers.size() != 3) return {};
     return NoticeSubject{.moment = Timestamp(Duration(static_cast<std::int64_t>(numbers[0]))),
                          .level = numbers[1],

@@ -10,7 +10,7 @@
 //   "webhook.cursor." id                            ->  start seq, cursor, seqs set aside
 //   "webhook.given_up." id, start seq, seq          ->  nothing
 //
-// All numbers are u64be.
+// All numbers are u64be. For a named quota, ":NAME:METER:" follows the type.
 
 #include "ledger/log/event_log.hpp"
 #include "ledger/rules/webhook.hpp"
@@ -24,8 +24,8 @@ namespace keyledger { inline namespace projections {
 
 void append_notice_rows(std::vector<Row>& rows, const Event& event);
 
-// Of the newest notice of that type about the key, unless it is older than the event `since`.
-std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type,
+// Of the newest notice with the same type, key and limit, unless it is older than event `since`.
+std::optional<NoticeSubject> announced(const EventLog& log, const NoticeRaised& notice,
                                        std::uint64_t since = 0);
 
 // For tools that have not loaded the tables.

@@ -18,7 +18,7 @@ void fields(auto& io, MaybeConst<StatementLine> auto& line) {
 }
 
 void fields(auto& io, MaybeConst<Statement> auto& statement) {
-    auto& [allowed, credits, refunded, excess, lines] = statement.sums;
+    auto& [allowed, credits, refunded, excess, lines, meter_lines] = statement.sums;
     io(statement.from, statement.until, statement.is_extra, statement.terms);
     io(allowed, credits, refunded, excess, lines);
     io.require(statement.from < statement.until);
@@ -41,7 +41,10 @@ void split_fields(auto& io, MaybeConst<Statement> auto& statement) {
 
 void fields(auto& io, MaybeConst<PostedStatement> auto& posted) {
     io(posted.previous_as_of, posted.as_of, posted.statement);
-    if (io.has_more(1, posted.statement.plan_since.has_value())) split_fields(io, posted.statement);
+    auto& meters = posted.statement.sums.meter_lines;
+    if (io.has_more(1, posted.statement.plan_since || !meters.empty()))
+        split_fields(io, posted.statement);
+    if (io.has_more(1, !meters.empty())) io(meters);
 }
 
 void fields(auto& io, MaybeConst<SavedBook> auto& saved) {
@@ -53,6 +56,9 @@ void fields(auto& io, MaybeConst<SavedBook> auto& saved) {
     if (!io.has_more(1, terms.has_split)) return;
     io(terms.has_split, terms.is_suspended, terms.expires_at);
     for (auto& statement : open) split_fields(io, statement);
+    const auto has_meters = [](const Statement& one) { return !one.sums.meter_lines.empty(); };
+    if (!io.has_more(1, std::ranges::any_of(open, has_meters))) return;
+    for (auto& statement : open) io(statement.sums.meter_lines);
 }
 
 namespace {

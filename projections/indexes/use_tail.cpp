@@ -6,6 +6,7 @@
 #include "ledger/rules/traded_units.hpp"
 #include "ledger/rules/units.hpp"
 #include "projections/indexes/index_rows.hpp"
+#include "projections/indexes/meter_notes.hpp"
 #include "projections/indexes/use_list.hpp"
 
 #include <algorithm>
@@ -171,6 +172,21 @@ std::vector<RecordedUse> recorded_change(const UseRow& row, std::uint64_t seq) {
     return parts;
 }
 
+void record_paid_units(std::vector<RecordedUse>& parts, const UseRow& row, std::uint64_t seq,
+                       const PaidUnits& line, const std::string* name) {
+    using Units = RecordedUse::Units;
+    const std::uint32_t minute =
+        line.is_opening ? RecordedUse::opening : recorded_minute(line.used_at);
+    for (const auto& [units, number] :
+         {std::pair(Units::plan, line.from_plan), std::pair(Units::credits, line.from_credits),
+          std::pair(Units::overage, line.overage)}) {
+        if (number == 0) continue;
+        parts.push_back({row.key, seq, row.is_of_removed_day() ? row.used_at : row.last,
+                         static_cast<std::uint64_t>(number), minute, Outcome::valid, units, 0,
+                         name});
+    }
+}
+
 }  // namespace
 
 const std::string* lasting_environment(const std::string& name) {
@@ -184,19 +200,10 @@ const std::string* lasting_environment(const std::string& name) {
 }
 
 std::vector<RecordedUse> recorded_split(const UseRow& row, std::uint64_t seq) {
-    using Units = RecordedUse::Units;
     if (!row.billed || !row.billed->has_split) return recorded_change(row, seq);
     std::vector<RecordedUse> parts;
     const auto add_line = [&](const PaidUnits& line) {
-        const std::uint32_t minute =
-            line.is_opening ? RecordedUse::opening : recorded_minute(line.used_at);
-        for (const auto& [units, number] :
-             {std::pair(Units::plan, line.from_plan), std::pair(Units::credits, line.from_credits),
-              std::pair(Units::overage, line.overage)}) {
-            if (number == 0) continue;
-            parts.push_back({row.key, seq, row.last, static_cast<std::uint64_t>(number), minute,
-                             Outcome::valid, units, 0, lasting_environment(line.environment)});
-        }
+        record_paid_units(parts, row, seq, line, lasting_environment(line.environment));
     };
     if (is_trade(*row.billed)) {
         const PaidUnits gained = traded_units(row);
@@ -208,6 +215,22 @@ std::vector<RecordedUse> recorded_split(const UseRow& row, std::uint64_t seq) {
     } else {
         add_line(paid_units_of(row));
     }
+    return parts;
+}
+
+std::span<const RecordedUse> recorded_meters(const UseRow& row, std::uint64_t seq) {
+    thread_local std::vector<RecordedUse> parts;
+    parts.clear();
+    for (const MeterUse& use : row.meters->uses) {
+        if (use.meter == cost_meter) continue;
+        record_paid_units(parts, row, seq, metered_units(row, use), lasting_meter_note(use.meter));
+    }
+    if (!row.billed || !row.billed->has_split) return parts;
+    PaidUnits checks = implied_checks(row);
+    if (const PaidUnits cost = paid_units_of(row); is_taken_for_checks(cost))
+        checks.add({.from_plan = cost.total()}, -1);
+    if (checks.from_plan != 0)
+        record_paid_units(parts, row, seq, checks, lasting_meter_note(checks_meter));
     return parts;
 }
 

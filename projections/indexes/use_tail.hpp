@@ -33,8 +33,8 @@ struct RecordedUse {
     std::uint64_t cost = 0;
     std::uint32_t count = 0;
     Outcome outcome = Outcome::valid;
-    // The last four are signed parts of PaidUnits. Their `count` is no number of checks, but the
-    // minute of PaidUnits::used_at, or `opening`.
+    // From `plan` on, `cost` is a signed part of a PaidUnits, and `count` holds either the minute
+    // of its `used_at` or `opening`.
     enum class Units : std::uint8_t {
         used,
         overdrawn,
@@ -61,6 +61,8 @@ struct RecordedUse {
 // The same name, at an address that lasts as long as the process. Any thread.
 const std::string* lasting_environment(const std::string& name);
 std::vector<RecordedUse> recorded_split(const UseRow& row, std::uint64_t seq);
+// In a buffer of this thread, until its next call.
+std::span<const RecordedUse> recorded_meters(const UseRow& row, std::uint64_t seq);
 
 // Excess and credits are rare, so they are further uses instead of members of each.
 void each_recorded_use(const UseRow& row, std::uint64_t seq, const auto& take) {
@@ -82,6 +84,9 @@ void each_recorded_use(const UseRow& row, std::uint64_t seq, const auto& take) {
              is_from_plan ? lasting_environment(row.billed->environment) : nullptr);
     }
     if (row.excess > 0) part(Units::excess, row.excess, 0);
+    if (row.meters ||
+        (has_split && (row.billed->checks != row.billed->units || row.used_at != Timestamp{})))
+        for (const RecordedUse& use : recorded_meters(row, seq)) take(use);
     if (has_split ? is_from_plan : row.used_at == Timestamp{} && row.credits_spent == 0) return;
     for (const RecordedUse& use : recorded_split(row, seq)) take(use);
 }

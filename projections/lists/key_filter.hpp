@@ -19,6 +19,7 @@ struct KeyFilter {
     std::optional<std::string> text{};  // as folded_without_marks() spells it
     std::optional<KeyId> account{};
     std::optional<bool> has_account{}, never_expires{}, is_over_lifetime{}, has_full_access{};
+    bool is_about_scopes() const { return scope || has_full_access.has_value(); }
     std::optional<std::set<KeyId>> ids{};
     const Authority* customer = nullptr;      // only the keys within its bounds
     std::optional<std::set<KeyId>> forged{};  // only these, sessions or not

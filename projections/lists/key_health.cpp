@@ -1,24 +1,36 @@
 #include "projections/lists/key_health.hpp"
 
 #include "ledger/rules/account_standing.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
+#include "ledger/values/scope.hpp"
+#include "projections/lists/key_filter.hpp"
 
 #include <algorithm>
 
 namespace keyledger { inline namespace projections {
 
-std::optional<QuotaShare> quota_share_of(const KeyState& key, const KeyUse& use, Timestamp now) {
-    const std::optional<QuotaLimit>& quota = key.quota();
-    if (!quota || key.is_closed()) return {};
-    KeyUse current = use;
-    if (is_window_over(*quota, use.quota_window, now)) reset_quota(current);
-    const auto debt = static_cast<std::uint64_t>(std::max<std::int64_t>(-current.credits, 0));
-    const std::uint64_t beyond = std::max(current.beyond_limit, debt);
-    const auto credits = static_cast<std::uint64_t>(std::max<std::int64_t>(current.credits, 0));
-    // Spending more than a limit that was lowered since takes nothing from the credits.
-    const std::uint64_t limit =
-        credits > 0 ? std::max(quota->limit, current.quota_spent) : quota->limit;
-    return QuotaShare{current.quota_spent + beyond, limit + (beyond - debt) + credits};
+QuotaShare quota_share_of(const NamedLimit& quota, const KeyUse& use, Timestamp now) {
+    const QuotaStanding standing = standing_of(quota, use, now);
+    const std::int64_t sum = static_cast<std::int64_t>(standing.used) + standing.room(quota);
+    std::uint64_t total = sum > 0 ? static_cast<std::uint64_t>(sum) : 0;
+    // A `quota` without credits shows its limit, even if that was lowered below what is spent.
+    if (!quota.is_named() && standing.credits == 0 && standing.used > 0)
+        total -= less_or_zero(use.quota_spent, quota.allowance.limit);
+    return {standing.used, total, quota.name};
+}
+
+std::optional<QuotaShare> fullest_share_of(const KeyState& key, const KeyUse& use, Timestamp now) {
+    std::optional<QuotaShare> fullest;
+    each_quota(key, [&](const NamedLimit& quota) {
+        if (key.is_closed() || quota.is_unlimited()) return;
+        QuotaShare share = quota_share_of(quota, use, now);
+        // A product that the customer hasn't bought needs no attention.
+        const bool is_product = quota.is_named() && !is_built_in_meter(quota.meter);
+        if (is_product && share.used + share.total == 0) return;
+        if (!fullest || share.percent() > fullest->percent()) fullest = std::move(share);
+    });
+    return fullest;
 }
 
 bool HealthReader::read_refusals(UsageIndex& index, bool of_accounts) {
@@ -59,6 +71,13 @@ std::vector<std::size_t> HealthReader::refused_places() const {
 
 const KeyEntry* HealthReader::account_of(const KeyState& key) const {
     return key.settings.account ? tables_.find_key(*key.settings.account) : nullptr;
+}
+
+bool HealthReader::has_full_access(const KeyState& key, const WorkspaceDocument& workspace) const {
+    if (!grants_everything(key, workspace)) return false;
+    const KeyEntry* account = account_of(key);
+    const auto limit = account ? account->state().plan.scopes : SharedList<std::string>();
+    return !limit || covers(limit.all(), "*");
 }
 
 bool HealthReader::has_changed_since_check(const ListedKey& key) const {
@@ -123,16 +142,16 @@ std::string_view HealthReader::state_of(const ListedKey& key, const KeyHealth& h
 }
 
 std::optional<QuotaShare> HealthReader::quota_of(const ListedKey& key) const {
-    if (!KeyTerms(key.state, workspace_.state.load()->document).quota) return {};
-    return quota_share_of(key.state, key.use, now_);
+    if (KeyTerms(key.state, workspace_.state.load()->document).is_free) return {};
+    return fullest_share_of(key.state, key.use, now_);
 }
 
 KeyHealth HealthReader::health_of(const ListedKey& key) const {
     KeyHealth health{.quota = quota_of(key), .refusal = refusal_of(key)};
     if (const KeyEntry* account = account_of(key.state)) {
         health.account = account->state();
-        if (KeyTerms(key.state, workspace_.state.load()->document, &*health.account).account_quota)
-            health.account_quota = quota_share_of(*health.account, account->use(), now_);
+        if (!KeyTerms(key.state, workspace_.state.load()->document, &*health.account).is_free)
+            health.account_quota = fullest_share_of(*health.account, account->use(), now_);
     }
     health.state = state_of(key, health);
     return health;

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -19,12 +20,15 @@ inline constexpr Duration expiry_near = std::chrono::days(7);
 // Of the current window. `total` includes credits, and `used` includes a debt.
 struct QuotaShare {
     std::uint64_t used = 0, total = 0;
+    std::string limit_name{};  // of a named quota, whose `total` includes its overage
 
     // Rounds down, so 100 means that nothing is left.
     std::uint64_t percent() const { return used >= total ? 100 : used * 100 / total; }
 };
-// Of the key's own quota, or its plan's.
-std::optional<QuotaShare> quota_share_of(const KeyState& key, const KeyUse& use, Timestamp now);
+// Of one from each_quota(), unless its overage is unlimited.
+QuotaShare quota_share_of(const NamedLimit& quota, const KeyUse& use, Timestamp now);
+// Of all the quotas that a key or customer has.
+std::optional<QuotaShare> fullest_share_of(const KeyState& key, const KeyUse& use, Timestamp now);
 
 // A key or account as a list reads it.
 struct ListedKey {
@@ -59,6 +63,7 @@ public:
     bool has_old_secret_in_use(const ListedKey& key) const;
     // Nothing unless a quota of the key itself applies to its checks.
     std::optional<QuotaShare> quota_of(const ListedKey& key) const;
+    bool has_full_access(const KeyState& key, const WorkspaceDocument& workspace) const;
     KeyHealth health_of(const ListedKey& key) const;
 
 private:

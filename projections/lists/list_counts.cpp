@@ -16,7 +16,7 @@ void ListCounts::add(const ListedKey& key, const WorkspaceDocument& workspace,
     ++by_status.at(static_cast<std::size_t>(status));
     if (health.refusal_of(key)) ++(status == KeyStatus::revoked ? revoked_tried : refused);
     if (status != KeyStatus::active) return;
-    if (grants_everything(state, workspace)) ++full_access;
+    if (health.has_full_access(state, workspace)) ++full_access;
     if (health.has_old_secret_in_use(key)) ++old_secret_in_use;
     if (key.use.last_used_at.value_or(state.created_at) < now - unused_for_long &&
         !long_period->last(state.id, key.use))

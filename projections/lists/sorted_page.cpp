@@ -39,7 +39,7 @@ KeyRank rank_in_list(const ListedKey& key, KeySorting::By by, Timestamp now) {
             rank.number = settings.expires_at.value_or(Timestamp::max()).time_since_epoch().count();
             break;
         case KeySorting::By::quota:
-            rank.number = ranked_share(quota_share_of(key.state, key.use, now));
+            rank.number = ranked_share(fullest_share_of(key.state, key.use, now));
             break;
     }
     return rank;

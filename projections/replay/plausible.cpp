@@ -62,6 +62,54 @@ bool is_sound(const std::optional<WorkloadTrust>& trust) {
     return !trust || is_window(trust->session_lifetime);
 }
 
+// Answers contain the names of meters and limits without escaping.
+bool is_absent_or_name(std::string_view name) {
+    return name.empty() || is_meter_name(name);
+}
+
+bool has_sound_parts(const NamedLimit& limit) {
+    const QuotaLimit& size = limit.allowance;
+    return is_meter_name(limit.name) && is_absent_or_name(limit.meter) &&
+           is_sound(QuotaOverride{.values = size}) && size.limit <= quota_limit_max &&
+           size.overdraft <= overdraft_max && limit.overage <= unlimited_overage;
+}
+
+bool is_whole_limit(const NamedLimit& limit) {
+    const QuotaLimit& size = limit.allowance;
+    return has_sound_parts(limit) && !limit.meter.empty() && is_sound(size) &&
+           (limit.is_quota() || (size.window && size.limit <= rate_limit_max));
+}
+
+bool is_sound(const std::vector<OwnLimit>& limits) {
+    return std::ranges::all_of(limits, has_sound_parts, &OwnLimit::values);
+}
+
+bool is_sound(const MeterAmounts& caps) {
+    return std::ranges::all_of(caps, is_meter_name, &MeterAmount::meter);
+}
+
+// Far above all real usage, but a few such numbers can be added without an overflow.
+constexpr std::int64_t metered_units_max = std::int64_t{1} << 61;
+
+bool is_sound_balance(const MeterBalance& balance) {
+    return is_meter_name(balance.meter) && balance.credits <= metered_units_max &&
+           std::ranges::all_of(balance.counts, [](const MeterCount& one) {
+               return is_window_end(one.window) && is_window_end(one.ended_window) &&
+                      std::max({one.used, one.from_credits, one.overage, one.ended_spent}) <=
+                          metered_units_max;
+           });
+}
+
+bool is_sound(const RowMeters& row) {
+    return is_absent_or_name(row.exceeded) && row.uncounted_checks <= metered_units_max &&
+           std::ranges::all_of(row.balances, is_sound_balance) &&
+           std::ranges::all_of(row.uses, [](const MeterUse& use) {
+               const auto [least, most] = std::minmax({use.units, use.from_credits, use.overage});
+               return is_meter_name(use.meter) && is_past(use.used_at) &&
+                      least >= -metered_units_max && most <= metered_units_max;
+           });
+}
+
 // No arithmetic is done on these.
 bool is_sound(const OneOf<Erasable, std::string, std::vector<std::string>, std::optional<KeyId>,
                           std::vector<AddressRange>, std::optional<Resource>> auto&) {
@@ -78,6 +126,7 @@ bool is_sound(const WorkspaceDocument& document) {
     // Answers contain these scopes without escaping.
     for (const auto& [kind, scopes] : document.resource_scopes)
         if (!is_name(kind) || !std::ranges::all_of(scopes, is_scope)) return false;
+    if (!std::ranges::all_of(document.meters, is_meter_name, &Meter::name)) return false;
     if (document.token_from.size() > token_places_max) return false;
     if (!std::ranges::all_of(document.token_from, is_token_place)) return false;
     return is_slug(document.slug) && is_tag(document.prefix) &&
@@ -93,10 +142,14 @@ bool is_sound(const WorkspaceDocument& document) {
            });
 }
 
+bool is_sound(const PlanTerms& terms) {
+    return is_sound(terms.rate_limit) && is_sound(terms.quota) && is_sound(terms.key_rate_limit) &&
+           std::ranges::all_of(terms.named_limits, is_whole_limit) &&
+           (!terms.scopes || std::ranges::all_of(*terms.scopes, is_scope));
+}
+
 bool is_sound(const PlanSet& set) {
-    return is_slug(set.slug) && is_sound(set.before.rate_limit) && is_sound(set.before.quota) &&
-           is_sound(set.after.rate_limit) && is_sound(set.after.quota) &&
-           is_sound(set.before.key_rate_limit) && is_sound(set.after.key_rate_limit) &&
+    return is_slug(set.slug) && is_sound(set.before) && is_sound(set.after) &&
            std::ranges::is_sorted(set.ends, {}, &AnchoredEnd::anchor) &&
            std::ranges::all_of(set.ends, is_window_end, &AnchoredEnd::window);
 }
@@ -122,7 +175,7 @@ bool is_sound_day(const PaidDay& paid) {
 
 bool is_sound(const UseRow& row) {
     return is_past(row.first) && is_past(row.last) && is_window_end(row.window) &&
-           is_past(row.used_at) &&
+           is_past(row.used_at) && (!row.meters || is_sound(*row.meters)) &&
            (row.billed ? is_sound_split(*row.billed) : has_sound_notes(row)) &&
            std::max(row.beyond_limit, row.excess) <= (row.overdrawn ? row.cost : 0) &&
            (row.overdrawn || !row.charged) &&
@@ -168,7 +221,8 @@ bool is_plausible(const Event& event) {
                        is_sound(e.effective_at) && e.resting_debt <= quota_limit_max;
             },
             [](const KeyCredited& e) {
-                return std::max({e.units, e.withdrawn, e.spent}) <= quota_limit_max;
+                return std::max({e.units, e.withdrawn, e.spent}) <= quota_limit_max &&
+                       is_absent_or_name(e.meter);
             },
             [](const KeyRotated& e) { return is_written(e.older_valid_until); },
             [](const KeysUsed& e) {
@@ -188,6 +242,7 @@ bool is_plausible(const Event& event) {
                            is_window_end(row.use.quota_window) &&
                            is_window_end(row.use.ended.number) &&
                            std::ranges::all_of(row.paid, is_sound_day) &&
+                           std::ranges::all_of(row.use.meters.all(), is_sound_balance) &&
                            row.use.beyond_limit <= quota_limit_max &&
                            row.use.credits >= -credits_max && row.use.credits <= credits_max;
                 });

@@ -33,12 +33,12 @@ void chunk_head_fields(auto& io, std::uint64_t& seq, std::vector<std::string>& g
 
 // `record` stands for the key's own. A start reads millions of these, so the calls are inlined.
 [[gnu::flatten]] void chunk_key_fields(auto& io, Tables::LoadedKey& key, std::string_view& record) {
-    // Few keys have a second rate count, so the workspace's number says whether one follows.
-    constexpr std::uint64_t has_burst = std::uint64_t{1} << 32;
-    std::uint64_t workspace = key.workspace | (key.burst_bits == 0 ? 0 : has_burst);
+    // Few keys have further rate counts, so the workspace's number says whether they follow.
+    constexpr std::uint64_t has_rates = std::uint64_t{1} << 32;
+    std::uint64_t workspace = key.workspace | (key.further_rates.empty() ? 0 : has_rates);
     io(key.id, workspace, record, key.use, key.secret_uses, key.rate_bits);
-    key.workspace = workspace & ~has_burst;
-    if ((workspace & has_burst) != 0) io(key.burst_bits);
+    key.workspace = workspace & ~has_rates;
+    if ((workspace & has_rates) != 0) io(key.further_rates);
 }
 
 // A chunk as it was read ahead: what was made of its bytes, or these, where it is not one of keys.
@@ -151,7 +151,6 @@ std::string SnapshotWriter::keys_chunk() {
     while (grants_done_ < tables_.grants().size())
         grants.emplace_back(tables_.grants()[++grants_done_]);
     chunk_head_fields(writer, seq, grants);
-    const bool keeps_bursts = tables_.known_format() >= burst_draws_format;
     Tables::LoadedKey key;
     while (keys_done_ < keys_total_ && chunk.size() < snapshot_chunk_bytes) {
         const KeyEntry& entry = tables_.keys()[keys_done_++];
@@ -160,7 +159,7 @@ std::string SnapshotWriter::keys_chunk() {
         key.use = entry.use();
         key.secret_uses = tables_.secret_uses().of(entry.id).value_or(SecretUses::OfKey());
         key.rate_bits = entry.rate.bits();
-        if (keeps_bursts) key.burst_bits = entry.burst_bits();
+        key.further_rates = further_rates_of(tables_, entry);
         std::string_view record = entry.record().bytes();
         chunk_key_fields(writer, key, record);
     }

@@ -4,6 +4,7 @@
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "projections/history/running_period.hpp"
+#include "projections/indexes/meter_notes.hpp"
 #include "projections/statements/customer_book.hpp"
 
 #include <algorithm>
@@ -126,12 +127,25 @@ bool BookFeed::take_split_format(const Envelope& envelope) {
 }
 
 bool BookFeed::take_use(const Envelope& envelope, const UseRow& row, CustomerBook& book) {
-    std::optional<std::string> plan = plan_in_book(book, row, envelope.time);
-    if (!plan)
-        plan = find_plan_at(history_, tables_.find_key(row.key)->state(),
-                            time_of_units(row, envelope.time), envelope.seq);
-    if (plan) book_use(book, row, envelope.time, *plan);
-    return plan.has_value();
+    const Timestamp now = envelope.time;
+    const auto find_plan = [&](Timestamp time) {
+        return find_plan_at(history_, tables_.find_key(row.key)->state(), time, envelope.seq);
+    };
+    std::optional<std::string> plan = plan_in_book(book, row, now);
+    if (!plan) plan = find_plan(time_of_units(row, now));
+    if (!plan) return false;
+    book_use(book, row, now, *plan);
+    for (const MeterUse& use : row.meters->uses) {
+        const BookedUnits units{use.units, use.from_credits, use.overage};
+        if (use.meter == cost_meter || units == BookedUnits{}) continue;
+        const PaidUnits line = metered_units(row, use);
+        const Timestamp used_at = std::min(line.is_change() ? line.used_at : row.first, now);
+        plan = plan_in_book(book, used_at);
+        if (!plan) plan = find_plan(used_at);
+        if (!plan) return false;
+        book_meter(book, {use.meter, *plan, units}, used_at, now);
+    }
+    return true;
 }
 
 bool BookFeed::take(const Envelope& envelope, const KeysUsed& used) {
@@ -151,6 +165,7 @@ bool BookFeed::take(const Envelope& envelope, const KeysUsed& used) {
 }
 
 bool BookFeed::take(const Envelope& envelope, const KeyCredited& credited) {
+    if (!credited.meter.empty()) return true;
     shelves_[envelope.workspace].change(credited.key, envelope.seq, [&](CustomerBook& book) {
         book_credits(book, credited.net_units(), envelope.time);
     });

@@ -1,6 +1,7 @@
 #include "projections/statements/book_shelf.hpp"
 
 #include "projections/statements/customer_book.hpp"
+#include "projections/statements/period_lines.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -16,9 +17,7 @@ std::size_t posted_bytes(const StatementTerms& terms) {
 }
 
 std::size_t posted_bytes(const Statement& statement) {
-    std::size_t bytes = 152 + posted_bytes(statement.terms);
-    for (const StatementLine& line : statement.sums.lines)
-        bytes += 96 + line.environment.size() + line.plan.size();
+    std::size_t bytes = 160 + posted_bytes(statement.terms) + posted_line_bytes(statement.sums);
     for (const PlanSpan& span : statement.earlier_plans) bytes += 64 + span.plan.size();
     return bytes;
 }

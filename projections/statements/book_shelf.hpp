@@ -3,11 +3,12 @@
 
 #include "projections/indexes/statement_rows.hpp"
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <set>
-#include <unordered_map>
 
 namespace keyledger { inline namespace projections {
 
@@ -53,7 +54,7 @@ private:
     static StatementEnd first_end_of(const CustomerBook& book);
 
     std::deque<Kept> books_;
-    std::unordered_map<KeyId, std::size_t, KeyIdHash> places_;
+    boost::unordered_flat_map<KeyId, std::size_t, KeyIdHash> places_;
     std::set<StatementEnd> first_ends_;
     // The first `saved_count_` books are saved up to the event `saving_until_`.
     std::size_t saved_count_ = 0;

@@ -44,6 +44,8 @@ void book_late(CustomerBook& book, StatementSums late, Timestamp now, bool has_s
         add_booked(line.adjusted_overage, std::exchange(line.cost_overage, 0));
         add_booked(line.adjusted_moved, std::exchange(line.cost_moved, 0));
     }
+    for (MeterLine& line : late.meter_lines)
+        add_booked(line.adjusted, std::exchange(line.used, {}));
     if (late == StatementSums{}) return;
     if (book.open.empty()) {
         append_period(book, {.from = book.final_until,
@@ -134,7 +136,7 @@ void restart_periods(CustomerBook& book, const BookTerms& terms, Timestamp time,
 BookTerms book_terms_of(const KeyState& customer, bool has_split) {
     const KeyTerms resolved(customer);
     const QuotaLimit calendar = resolved.calendar();
-    const QuotaLimit* quota = resolved.quota;
+    const QuotaLimit* quota = resolved.quota();
     BookTerms terms{.unit = calendar.unit,
                     .anchor = calendar.anchor,
                     .is_closed = customer.settings.closed_at.has_value(),
@@ -221,9 +223,14 @@ std::optional<std::string> plan_in_book(const CustomerBook& book, const UseRow& 
     if (!book.terms.has_split) return std::string();
     const Timestamp time = time_of_units(row, now);
     const Statement* period = open_period_of(book, time);
-    if (!period) return {};
     // A period without a split shows no plans, but a refund of its units may be in the next one.
-    if (period->plan_since ? time < *period->plan_since : row.used_at != Timestamp{}) return {};
+    if (period && !period->plan_since && row.used_at == Timestamp{}) return period->terms.plan;
+    return plan_in_book(book, time);
+}
+
+std::optional<std::string> plan_in_book(const CustomerBook& book, Timestamp time) {
+    const Statement* period = open_period_of(book, time);
+    if (!period || !period->plan_since || time < *period->plan_since) return {};
     return period->terms.plan;
 }
 
@@ -253,6 +260,21 @@ void book_use(CustomerBook& book, const UseRow& row, Timestamp now, const std::s
     add_statement_line(sums, statement_line(use.environment, plan, used, adjusted));
     if (!use.refunded_to.empty()) book_named_environment(sums, use, plan, adjusted.cost);
     book_at(book, sums, time, now, use.has_split);
+}
+
+void book_meter(CustomerBook& book, MeterLine change, Timestamp used_at, Timestamp now) {
+    const Timestamp time = change.used.cost < 0 ? now : used_at;
+    open_periods(book, time);
+    Statement* period = open_period_of(book, time);
+    if (period && change.used.cost <= 0) {
+        change.adjusted = correct_meter(*period, change, used_at);
+        change.used = {};
+        // The statement lacks the checks from before they had a quota.
+        if (change.meter == checks_meter && used_at >= period->from) return;
+    }
+    StatementSums sums;
+    add_meter_line(sums, change);
+    book_at(book, sums, time, now);
 }
 
 void book_credits(CustomerBook& book, std::int64_t units, Timestamp now) {

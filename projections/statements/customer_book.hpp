@@ -32,8 +32,11 @@ void change_book_terms(CustomerBook& book, const BookTerms& terms, Timestamp now
 Timestamp time_of_units(const UseRow& row, Timestamp now);
 // The customer's plan at that time, unless it takes their history to tell.
 std::optional<std::string> plan_in_book(const CustomerBook& book, const UseRow& row, Timestamp now);
+std::optional<std::string> plan_in_book(const CustomerBook& book, Timestamp time);
 // `plan` is empty below split_format.
 void book_use(CustomerBook& book, const UseRow& row, Timestamp now, const std::string& plan = {});
+// `change.used` is what a row adds to units that were used at `used_at`.
+void book_meter(CustomerBook& book, MeterLine change, Timestamp used_at, Timestamp now);
 void book_credits(CustomerBook& book, std::int64_t units, Timestamp now);
 
 // Removes the oldest period. What it has beyond the `stated` numbers adjusts the next one.

@@ -19,6 +19,19 @@ auto place_of_line(StatementSums& sums, const StatementLine& like) {
     return std::pair(line, line != sums.lines.end() && order_of_line(*line) == order_of_line(like));
 }
 
+auto place_of_line(StatementSums& sums, const MeterLine& like) {
+    const auto order = [](const MeterLine& line) { return std::tie(line.meter, line.plan); };
+    const auto line = std::ranges::lower_bound(sums.meter_lines, order(like), {}, order);
+    return std::pair(line, line != sums.meter_lines.end() && order(*line) == order(like));
+}
+
+// The rest of an event is for the spans, and for a line of further plans for each environment and
+// meter.
+bool has_room_for_plan(const StatementSums& sums) {
+    constexpr std::size_t named_bytes_max = 29'400;
+    return posted_line_bytes(sums) < named_bytes_max;
+}
+
 void add_statement_counts(StatementSums& sums, const StatementSums& more, int sign) {
     add_booked(sums.allowed, more.allowed, sign);
     add_booked(sums.credits, more.credits, sign);
@@ -62,11 +75,24 @@ void add_to_plan_span(Statement& period, const StatementLine& line, Timestamp ti
 
 void add_period_line(Statement& period, const StatementLine& line, int sign) {
     StatementSums& sums = period.sums;
-    if (sums.lines.size() < named_lines_max || place_of_line(sums, line).second)
+    if (place_of_line(sums, line).second ||
+        (sums.lines.size() < named_lines_max && has_room_for_plan(sums)))
         return add_statement_line(sums, line, sign);
     StatementLine further = line;
     if (period.plan_since || !line.plan.empty()) further.plan = further_plans;
     add_statement_line(sums, further, sign);
+}
+
+void add_period_meter(StatementSums& sums, const MeterLine& line) {
+    if (place_of_line(sums, line).second || has_room_for_plan(sums))
+        return add_meter_line(sums, line);
+    MeterLine further = line;
+    further.plan = further_plans;
+    // A period has more meters than a workspace only if some were replaced.
+    const auto others = std::ranges::count(sums.meter_lines, further.plan, &MeterLine::plan);
+    if (std::cmp_greater(others, meters_max) && !place_of_line(sums, further).second)
+        further.meter = further_plans;
+    add_meter_line(sums, further);
 }
 
 // As much of the change as leaves no number of `held` negative.
@@ -90,6 +116,15 @@ BookedUnits fitting_change(const BookedUnits& change, const BookedUnits& held) {
 }
 
 }  // namespace
+
+std::size_t posted_line_bytes(const StatementSums& sums) {
+    std::size_t bytes = sums.meter_lines.empty() ? 0 : 16;
+    for (const StatementLine& line : sums.lines)
+        bytes += 96 + line.environment.size() + line.plan.size();
+    for (const MeterLine& line : sums.meter_lines)
+        bytes += 62 + line.meter.size() + line.plan.size();
+    return bytes;
+}
 
 StatementLine statement_line(const std::string& environment, const std::string& plan,
                              const BookedUnits& used, const BookedUnits& adjusted) {
@@ -119,9 +154,19 @@ void add_statement_line(StatementSums& sums, const StatementLine& more, int sign
         sums.lines.erase(line);
 }
 
+void add_meter_line(StatementSums& sums, const MeterLine& more, int sign) {
+    auto [line, is_there] = place_of_line(sums, more);
+    if (!is_there) line = sums.meter_lines.insert(line, MeterLine{more.meter, more.plan});
+    add_booked(line->used, more.used, sign);
+    add_booked(line->adjusted, more.adjusted, sign);
+    if (line->used == BookedUnits{} && line->adjusted == BookedUnits{})
+        sums.meter_lines.erase(line);
+}
+
 void add_statement_sums(StatementSums& sums, const StatementSums& more, int sign) {
     add_statement_counts(sums, more, sign);
     for (const StatementLine& line : more.lines) add_statement_line(sums, line, sign);
+    for (const MeterLine& line : more.meter_lines) add_meter_line(sums, line, sign);
 }
 
 void add_to_period(Statement& period, const StatementSums& more, Timestamp time) {
@@ -130,6 +175,7 @@ void add_to_period(Statement& period, const StatementSums& more, Timestamp time)
         if (period.plan_since) add_to_plan_span(period, line, time);
         add_period_line(period, line, 1);
     }
+    for (const MeterLine& line : more.meter_lines) add_period_meter(period.sums, line);
 }
 
 BookedUnits correct_period(Statement& period, const StatementLine& change, Timestamp time,
@@ -160,6 +206,25 @@ BookedUnits correct_period(Statement& period, const StatementLine& change, Times
             add_booked(period.sums.refunded, part.cost, -1);
         }
     }
+    return rest;
+}
+
+BookedUnits correct_meter(Statement& period, const MeterLine& change, Timestamp time) {
+    BookedUnits rest = change.used;
+    if (time < period.from) return rest;
+    const auto correct = [&](const std::string& plan) {
+        MeterLine part{change.meter, plan};
+        const auto [line, is_there] = place_of_line(period.sums, part);
+        if (!is_there) return;
+        part.used = fitting_change(rest, line->used);
+        add_booked(rest, part.used, -1);
+        add_meter_line(period.sums, part);
+    };
+    correct(change.plan);
+    correct(further_plans);
+    const std::vector<PlanSpan>& spans = period.earlier_plans;
+    for (auto span = spans.rbegin(); span != spans.rend() && rest != BookedUnits{}; ++span)
+        if (span->from <= time) correct(span->plan);
     return rest;
 }
 

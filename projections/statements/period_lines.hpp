@@ -14,6 +14,9 @@ inline constexpr std::size_t separate_spans_max = 64;
 inline constexpr const char* further_plans = "*";
 inline constexpr std::size_t named_spans_max = 96, named_lines_max = 160;
 
+// The most that the lines take in an event, those of meters included.
+std::size_t posted_line_bytes(const StatementSums& sums);
+
 StatementLine statement_line(const std::string& environment, const std::string& plan,
                              const BookedUnits& used, const BookedUnits& adjusted = {});
 
@@ -22,6 +25,7 @@ StatementLine traded_line(const std::string& environment, const std::string& pla
                           const BookedUnits& used, const BookedUnits& adjusted = {});
 
 void add_statement_line(StatementSums& sums, const StatementLine& more, int sign = 1);
+void add_meter_line(StatementSums& sums, const MeterLine& more, int sign = 1);
 void add_statement_sums(StatementSums& sums, const StatementSums& more, int sign = 1);
 
 // `time` is when the units were used.
@@ -32,6 +36,8 @@ void add_to_period(Statement& period, const StatementSums& more, Timestamp time)
 // With an `heir`, refunded units pass to that environment instead.
 BookedUnits correct_period(Statement& period, const StatementLine& change, Timestamp time,
                            const std::string* heir = nullptr);
+// The same for `change.used` of a meter, in any period.
+BookedUnits correct_meter(Statement& period, const MeterLine& change, Timestamp time);
 
 void change_period_terms(Statement& period, const StatementTerms& terms, Timestamp time);
 void move_period_start(Statement& period, Timestamp from);

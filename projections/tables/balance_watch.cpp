@@ -1,5 +1,6 @@
 #include "projections/tables/balance_watch.hpp"
 
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
 #include "projections/tables/tables.hpp"
 
@@ -20,46 +21,91 @@ constexpr std::int64_t paced_rows_max = 10'000, paced_overdrafts_max = 32;
 
 }  // namespace
 
-void BalanceWatch::note_quota(const std::optional<QuotaLimit>& quota) {
-    if (quota && quota->overdraft > 0) is_in_use_ = true;
+bool is_watched(const KeyState& key) {
+    return (key.quota() && key.quota()->overdraft > 0) ||
+           std::ranges::any_of(key.named_limits(), is_paid_locally);
 }
 
-void BalanceWatch::note_spending(const KeyEntry& key, const QuotaLimit& quota, const KeyUse& before,
+void BalanceWatch::note_limit(const NamedLimit& limit) {
+    if (limit.allowance.overdraft > 0 || limit.overage == unlimited_overage) is_in_use_ = true;
+}
+
+void BalanceWatch::note_plan(const PlanTerms& terms) {
+    if (terms.quota && terms.quota->overdraft > 0) is_in_use_ = true;
+    for (const NamedLimit& limit : terms.named_limits) note_limit(limit);
+}
+
+void BalanceWatch::note_settings(const KeySettings& settings) {
+    const auto& part = settings.quota_override;
+    if ((settings.quota && settings.quota->overdraft > 0) || (part && part->values.overdraft > 0))
+        is_in_use_ = true;
+    for (const OwnLimit& own : settings.named_limits) note_limit(own.values);
+}
+
+void BalanceWatch::note_spending(const KeyEntry& key, const KeyState& state,
+                                 std::span<const MeterBalance> meters, const KeyUse& before,
                                  const KeyUse& after, std::uint64_t seq, Timestamp time) {
-    if (quota.overdraft == 0) return;
-    const bool is_new_window = before.quota_window != after.quota_window;
-    const std::int64_t had =
-        (is_new_window ? next_window_balance(quota, before) : counted_balance(quota, before))
-            .remaining;
-    const std::int64_t left = counted_balance(quota, after).remaining;
-    if (had == left) return;
+    if (!is_watched(state)) return;
+    bool has_changed = !meters.empty(), matters = false;
+    if (const auto& quota = state.quota()) {
+        const bool is_new_window = before.quota_window != after.quota_window;
+        const std::int64_t had =
+            (is_new_window ? next_window_balance(*quota, before) : counted_balance(*quota, before))
+                .remaining;
+        if (const std::int64_t left = counted_balance(*quota, after).remaining; had != left) {
+            has_changed = true;
+            matters = note_left({&key, 0}, quota->limit, quota->overdraft, had, left, time) ||
+                      is_new_window;
+        }
+    }
+    for (const MeterBalance& balance : meters) {
+        for (const NamedLimit& limit : limits_on(state.named_limits(), balance.meter)) {
+            if (!limit.is_quota()) continue;
+            const QuotaStanding had = standing_of(limit, before, time);
+            const QuotaStanding left = standing_of(limit, after, time);
+            const WatchedQuota quota{&key, limit.counter};
+            const std::uint64_t size = std::max(limit.allowance.limit, left.used);
+            matters |= had.is_known != left.is_known || had.window != left.window;
+            matters |= limit.overage_in_force == unlimited_overage
+                           ? note_left(quota, size, 0, had.balance, left.balance, time)
+                           : note_left(quota, size, limit.allowance.overdraft, had.room(limit),
+                                       left.room(limit), time);
+        }
+    }
+    if (matters || (has_changed && has_room_for_small_change(time))) list(key, seq);
+}
 
-    const auto overdraft = static_cast<std::int64_t>(quota.overdraft);
-    const bool is_paced = left < had && (left / paced_rows_max < had - left ||
-                                         left / paced_overdrafts_max < overdraft);
-    const bool runs_out = is_paced && is_spent_too_fast(key, had - left, left, time);
-    if (runs_out) mark_running_out(key, left, time);
-
-    const auto step = static_cast<std::int64_t>(std::max(quota.limit, quota.overdraft) / 100 + 1);
-    // The bound on overdrafts needs every change below one overdraft.
-    const bool matters =
-        left < overdraft || runs_out || left > had || is_new_window || had / step != left / step;
-    if (matters || has_room_for_small_change(time)) list(key, seq);
+bool BalanceWatch::note_left(WatchedQuota quota, std::uint64_t size, std::uint64_t overdraft,
+                             std::int64_t had, std::int64_t left, Timestamp time) {
+    if (left >= had) return left > had;
+    if (overdraft > 0) {
+        const bool is_paced = left / paced_rows_max < had - left ||
+                              std::cmp_less(left / paced_overdrafts_max, overdraft);
+        const bool runs_out = is_paced && is_spent_too_fast(quota, had - left, left, time);
+        if (runs_out) mark_running_out(quota, left, time);
+        // The bound on overdrafts needs every change below one overdraft.
+        if (runs_out || std::cmp_less(left, overdraft)) return true;
+    }
+    const auto step = static_cast<std::int64_t>(std::max(size, overdraft) / 100 + 1);
+    return had / step != left / step;
 }
 
 void BalanceWatch::note_change(const KeyEntry& key, const KeyState& state, std::uint64_t seq) {
-    if (!state.quota() || state.quota()->overdraft == 0) return;
+    // A plan's edit can bring an own limit into force.
+    for (const OwnLimit& own : state.settings.named_limits) note_limit(own.values);
+    if (!is_watched(state)) return;
     is_in_use_ = true;
     const KeyUse use = key.use();
     // An edge takes a quota that it hasn't heard of for unused.
-    if (use.total != 0 || use.quota_spent != 0 || use.credits != 0 || use.beyond_limit != 0)
+    if (use.total != 0 || use.quota_spent != 0 || use.credits != 0 || use.beyond_limit != 0 ||
+        !use.meters.empty())
         list(key, seq);
 }
 
-bool BalanceWatch::is_spent_too_fast(const KeyEntry& key, std::int64_t taken,
-                                     std::int64_t remaining, Timestamp time) {
+bool BalanceWatch::is_spent_too_fast(WatchedQuota quota, std::int64_t taken, std::int64_t remaining,
+                                     Timestamp time) {
     const std::scoped_lock lock(mutex_);
-    Watched& watched = watched_[&key];
+    Watched& watched = watched_[quota];
     const Duration age = std::max(time - std::exchange(watched.spent_at, time), Duration::zero());
     watched.recent_units *= std::exp(-(age / pace_memory));
     watched.recent_units += static_cast<double>(taken);
@@ -74,7 +120,7 @@ bool BalanceWatch::has_room_for_small_change(Timestamp time) {
 
 void BalanceWatch::list(const KeyEntry& key, std::uint64_t seq) {
     const std::scoped_lock lock(mutex_);
-    WatchPosition& position = watched_[&key].position;
+    WatchPosition& position = watched_[{&key, 0}].position;
     changes_.erase(position);
     position = {.seq = seq, .number = ++listed_};
     changes_.emplace_hint(changes_.end(), position, &key);
@@ -92,25 +138,20 @@ WatchedChanges BalanceWatch::changes_after(WatchPosition position, std::size_t c
     return found;
 }
 
-std::size_t BalanceWatch::hint_of(const KeyEntry& key) {
-    return reinterpret_cast<std::uintptr_t>(&key) % hints_count;
-}
-
-bool BalanceWatch::is_running_out(const KeyEntry& key, std::int64_t remaining,
-                                  Timestamp now) const {
-    if (hints_[hint_of(key)] <= now.time_since_epoch().count()) return false;
+bool BalanceWatch::is_running_out(WatchedQuota quota, std::int64_t remaining, Timestamp now) const {
+    if (hints_[hint_of(quota)] <= now.time_since_epoch().count()) return false;
     const std::scoped_lock lock(mutex_);
-    const auto found = watched_.find(&key);
+    const auto found = watched_.find(quota);
     return found != watched_.end() && now < found->second.marked_until &&
            remaining <= found->second.marked_remaining;
 }
 
-void BalanceWatch::mark_running_out(const KeyEntry& key, std::int64_t remaining, Timestamp now) {
+void BalanceWatch::mark_running_out(WatchedQuota quota, std::int64_t remaining, Timestamp now) {
     const std::scoped_lock lock(mutex_);
-    Watched& watched = watched_[&key];
+    Watched& watched = watched_[quota];
     watched.marked_remaining = remaining;
     watched.marked_until = now + running_out_for;
-    hints_[hint_of(key)] = watched.marked_until.time_since_epoch().count();
+    hints_[hint_of(quota)] = watched.marked_until.time_since_epoch().count();
 }
 
 }}  // namespace keyledger::projections

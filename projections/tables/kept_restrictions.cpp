@@ -7,7 +7,9 @@
 #include "projections/tables/record_codec.hpp"
 #include "projections/tables/tables.hpp"
 
+#include <algorithm>
 #include <memory>
+#include <set>
 #include <utility>
 
 namespace keyledger { inline namespace projections {
@@ -39,15 +41,29 @@ bool lacks_key_changes(const Tables& now, const WorkspaceEntry& current, const W
     return false;
 }
 
+bool lacks_plan_scopes(const Plans& now, const Plans& before, std::uint64_t seq) {
+    return std::ranges::any_of(before.all(), [&](const Plan& had) {
+        if (!had.scopes || had.seq > seq) return false;
+        const Plan* has = now.find(had.slug);
+        return !has || (has->revision <= had.revision &&
+                        (has->seq != had.seq || has->changed_at != had.changed_at));
+    });
+}
+
+// `is_account_moved`: its account was on another plan, which had scopes.
 void keep_stricter_key(KeptRestrictions& kept, const KeyEntry& current, const KeyEntry& old,
-                       const Tables& before) {
+                       const Tables& before, bool is_account_moved) {
     const KeyState key = current.state();
     KeyState bound = bound_of(old);
-    if (const auto& id = bound.settings.account; id && id != key.settings.account)
+    // The scopes of a plan that it is still on are kept with the workspace.
+    if (bound.settings.plan == key.settings.plan) bound.plan.scopes = {};
+    if (const auto& id = bound.settings.account;
+        id && (id != key.settings.account || is_account_moved))
         if (const KeyEntry* entry = before.find_key(*id)) {
             const KeyState account = entry->state();
             AccountStanding::of(&account).impose_on(bound);
         }
+    bound.scopes = within_scope_limits(bound, {}, bound.scopes);
     KeyState narrowed = key;
     narrow_to(narrowed, current.workspace.state.load()->document, bound);
     if (narrowed == key) return;
@@ -69,9 +85,9 @@ void KeptRestrictions::narrow(KeyState& key, const WorkspaceDocument& workspace)
         narrow_to(key, workspace, bound->second);
 }
 
-void KeptRestrictions::narrow(WorkspaceDocument& workspace) const {
-    if (const auto bound = workspaces.find(workspace.slug); bound != workspaces.end())
-        narrow_to(workspace, bound->second.document);
+void KeptRestrictions::narrow(WorkspaceState& workspace) const {
+    if (const auto bound = workspaces.find(workspace.document.slug); bound != workspaces.end())
+        narrow_to(workspace, bound->second);
 }
 
 KeyState bound_of(const KeyEntry& entry) {
@@ -90,6 +106,7 @@ bool lacks_changes(const Tables& now, const Tables& before, std::uint64_t seq) {
         if (had.seq <= seq && has.revision <= had.revision &&
             (has.seq != had.seq || has.changed_at != had.changed_at))
             return true;
+        if (lacks_plan_scopes(has.plans, had.plans, seq)) return true;
         if (lacks_key_changes(now, *current, old, seq, before.is_restricted())) return true;
     }
     return false;
@@ -101,17 +118,28 @@ void keep_stricter(KeptRestrictions& kept, const Tables& now, const Tables& befo
         const WorkspaceEntry* current = now.find_workspace(old.slug);
         if (!current) continue;
         WorkspaceState bound = *old.state.load();
-        WorkspaceDocument narrowed = current->state.load()->document;
-        narrow_to(narrowed, bound.document);
-        if (narrowed != current->state.load()->document) {
-            kept.narrow(bound.document);
+        WorkspaceState narrowed = *current->state.load();
+        narrow_to(narrowed, bound);
+        if (narrowed != *current->state.load()) {
+            kept.narrow(bound);
             kept.workspaces[old.slug] = std::move(bound);
         }
+        std::set<std::optional<KeyId>> moved_accounts;
         for (std::size_t place = 0; place < old.keys.size(); ++place) {
             const KeyEntry& had = *old.keys[place];
             const KeyEntry* key = counterpart_of(now, *current, had, place);
-            if (key && key->record().head().leaf != had.record().head().leaf)
-                keep_stricter_key(kept, *key, had, before);
+            if (!key || key->record().head().leaf == had.record().head().leaf) continue;
+            keep_stricter_key(kept, *key, had, before, false);
+            const KeyState was = had.state();
+            if (was.is_account() && was.plan.scopes &&
+                was.settings.plan != key->state().settings.plan)
+                moved_accounts.emplace(was.id);
+        }
+        if (moved_accounts.empty()) continue;
+        for (const KeyEntry* had : old.keys) {
+            if (!moved_accounts.contains(had->state().settings.account)) continue;
+            if (const KeyEntry* key = now.find_key(had->id))
+                keep_stricter_key(kept, *key, *had, before, true);
         }
     }
 }

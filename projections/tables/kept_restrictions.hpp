@@ -20,7 +20,7 @@ struct KeptRestrictions {
 
     bool empty() const { return keys.empty() && workspaces.empty(); }
     void narrow(KeyState& key, const WorkspaceDocument& workspace) const;
-    void narrow(WorkspaceDocument& workspace) const;
+    void narrow(WorkspaceState& workspace) const;
 };
 
 // These three are for the thread that writes the tables.

@@ -257,6 +257,10 @@ bool KeyRecord::may_have_overdraft() const {
     return (flags() & (quota_overdraft | extension_flag(Setting::quota_override))) != 0;
 }
 
+bool KeyRecord::has_named_limits() const {
+    return (flags() & extension_flag(Setting::named_limits)) != 0;
+}
+
 bool KeyRecord::has_plan() const {
     return (flags() & (extension_flag(Setting::plan) | extension_flag(Setting::next_plan))) != 0;
 }

@@ -75,6 +75,7 @@ public:
     bool has_allowed_origins() const;
     bool has_plan() const;            // now or next
     bool may_have_overdraft() const;  // in a quota of its own
+    bool has_named_limits() const;    // of its own
     bool has_imported_hash() const;
 
 private:

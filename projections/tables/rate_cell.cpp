@@ -34,27 +34,28 @@ Count current(std::uint64_t bits, const RateLimit& limit, Timestamp now) {
 
 }  // namespace
 
-std::optional<std::uint32_t> RateCell::take(const RateLimit& limit, Timestamp now) {
+std::optional<std::uint32_t> RateCell::take(const RateLimit& limit, Timestamp now,
+                                            std::uint32_t weight) {
     std::uint64_t bits = bits_.load(std::memory_order_relaxed);
     for (;;) {
         Count count = current(bits, limit, now);
-        if (count.taken >= limit.limit) return {};
-        count.taken += 1;
-        if (bits_.compare_exchange_weak(bits, packed(count), std::memory_order_relaxed)) {
-            return limit.limit - count.taken;
-        }
+        const std::uint32_t room = limit.limit - std::min(count.taken, limit.limit);
+        if (weight > room) return {};
+        count.taken += weight;
+        if (bits_.compare_exchange_weak(bits, packed(count), std::memory_order_relaxed))
+            return room - weight;
     }
 }
 
-void RateCell::give_back(const RateLimit& limit, Timestamp now) {
+void RateCell::give_back(const RateLimit& limit, Timestamp now, std::uint32_t weight) {
     const auto window = static_cast<std::uint32_t>(window_index(now, limit.window));
     std::uint64_t bits = bits_.load(std::memory_order_relaxed);
-    while (unpacked(bits).window == window && unpacked(bits).taken > 0)
-        if (bits_.compare_exchange_weak(bits, bits - 1, std::memory_order_relaxed)) return;
+    while (unpacked(bits).window == window && unpacked(bits).taken >= weight)
+        if (bits_.compare_exchange_weak(bits, bits - weight, std::memory_order_relaxed)) return;
 }
 
-bool RateCell::open(const RateLimit& limit, Timestamp now) const {
-    return current(bits(), limit, now).taken < limit.limit;
+bool RateCell::open(const RateLimit& limit, Timestamp now, std::uint32_t weight) const {
+    return weight <= remaining(limit, now);
 }
 
 std::uint32_t RateCell::remaining(const RateLimit& limit, Timestamp now) const {
@@ -77,11 +78,12 @@ void RateCell::add(std::uint32_t count, const RateLimit& limit, Timestamp time) 
     } while (!bits_.compare_exchange_weak(bits, added, std::memory_order_relaxed));
 }
 
-void RateCell::add(std::uint32_t count, const RateLimit& limit, Timestamp first, Timestamp last) {
+void RateCell::add(std::uint32_t count, const RateLimit& limit, Timestamp first, Timestamp last,
+                   std::uint32_t weight) {
     // Flushes of full nodes are shorter, and count whole.
     constexpr Duration overlap_max{100};
     const Duration before_window = window_end(last, limit.window) - limit.window - first;
-    add(before_window > overlap_max ? 1 : count, limit, last);
+    add(before_window > overlap_max ? weight : count, limit, last);
 }
 
 void RateCell::raise(std::uint64_t other, const RateLimit& limit, Timestamp now) {

@@ -32,18 +32,21 @@ void fields(auto& io, MaybeConst<Secret> auto& secret) {
     io(secret.version, secret.digest, secret.hint, secret.created_at, secret.valid_until);
 }
 
-// The limits are encoded like those of a key. This flag has no value of its own there.
+// The limits are encoded like those of a key. These flags have no value of their own there.
 constexpr std::uint64_t with_key_rate_limit = record_flags::of_account;
+constexpr std::uint64_t with_newer_terms = record_flags::of_identity;
 
 void fields(FieldWriter& out, const PlanTerms& terms) {
     KeyState limits;
     limits.settings.rate_limit = terms.rate_limit;
     limits.settings.quota = terms.quota;
     std::string flagged;
-    const std::uint64_t flags = record_flags::append_flagged(flagged, limits);
+    std::uint64_t flags = record_flags::append_flagged(flagged, limits);
     append_setting(flagged, terms.key_rate_limit);
+    if (!terms.named_limits.empty() || terms.scopes) flags |= with_newer_terms;
     out(terms.name, terms.key_rate_limit ? flags | with_key_rate_limit : flags);
     out.rest(flagged);
+    if (flags & with_newer_terms) out(terms.named_limits, terms.scopes);
 }
 
 void fields(FieldReader& in, PlanTerms& terms) {
@@ -52,6 +55,7 @@ void fields(FieldReader& in, PlanTerms& terms) {
     record_flags::FlaggedReader reader{in, in.number()};
     record_flags::for_each_flagged(limits, reader);
     reader(with_key_rate_limit, terms.key_rate_limit);
+    if (reader.flags & with_newer_terms) in(terms.named_limits, terms.scopes);
     terms.rate_limit = limits.settings.rate_limit;
     terms.quota = limits.settings.quota;
 }
@@ -100,16 +104,27 @@ void portal_fields(auto& io, auto& portal, bool has_options) {
     if (grace != Duration{}) io.derive(portal.max_grace, grace);
 }
 
+// Older programs ignore unknown flags of a plan, but refuse those of a workspace.
+bool has_meter_terms(const WorkspaceState& workspace) {
+    return !workspace.document.meters.empty() ||
+           std::ranges::any_of(workspace.plans.all(), [](const Plan& plan) {
+               return !plan.terms.named_limits.empty() || plan.terms.scopes;
+           });
+}
+
 void workspace_fields(auto& io, auto& workspace) {
     auto& document = workspace.document;
     io(document.slug, document.name, document.prefix, document.environments, document.scopes);
     io.up_to(document.empty_scopes, EmptyScopes::all);
     io.up_to(document.on_stale, OnStale::serve);
     // The flags below are full, so newer ones share the byte of the locale.
-    const auto [is_spanish, limits_scopes, has_customer_rules, has_token_places, has_free] =
+    const auto [is_spanish, limits_scopes, has_customer_rules, has_token_places, has_free,
+                has_meters, sets_statements] =
         io.flags(document.locale == Locale::es, !document.resource_scopes.empty(),
                  document.has_customer_rules(), !document.token_from.empty(),
-                 has_free_environment(document));
+                 has_free_environment(document), has_meter_terms(workspace),
+                 document.portal && document.portal->statements.has_value());
+    if (has_meters) io(document.meters);
     if (has_free)
         for (auto& environment : document.environments) io(environment.is_free);
     io.require(has_free == has_free_environment(document));
@@ -134,7 +149,10 @@ void workspace_fields(auto& io, auto& workspace) {
     if (limits_keys) io(io.present(document.max_key_lifetime));
     if (has_portal) portal_fields(io, io.present(document.portal), has_portal_options);
     if (has_portal_options) io.require(has_portal && document.portal->has_options());
+    io.require(has_portal || !sets_statements);
+    if (has_portal && sets_statements) io(io.present(document.portal->statements));
     if (has_plans) io(workspace.plans);
+    io.require(has_meters == has_meter_terms(workspace));
     io(workspace.revision, workspace.seq, workspace.created_at, workspace.changed_at);
 }
 
@@ -177,6 +195,14 @@ void append_setting(std::string& out, const QuotaOverride& own) {
           std::uint64_t{anchor}, overdraft})
         append_varint(out, number);
     FieldWriter{out}(window.value_or(Duration{}).count(), time_zone);
+}
+
+void append_setting(std::string& out, const std::vector<OwnLimit>& limits) {
+    FieldWriter{out}(encode_fields(limits));
+}
+
+void append_setting(std::string& out, const MeterAmounts& amounts) {
+    FieldWriter{out}(encode_fields(amounts));
 }
 
 void append_setting(std::string& out, const AddressRange& range) {

@@ -9,6 +9,7 @@
 #include "ledger/base/fields.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "ledger/values/meter_codec.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -27,13 +28,14 @@ void append_facts(std::string& out, const KeyState& key);
 void fields(auto& io, MaybeConst<KeyUse> auto& use) {
     io(use.total);
     // Only what is set, so that the digests of ledgers without the newer counts stay the same.
-    const auto [was_used, has_credits, is_beyond_limit, has_ended] =
+    const auto [was_used, has_credits, is_beyond_limit, has_ended, has_meters] =
         io.flags(use.last_used_at.has_value(), use.credits != 0, use.beyond_limit != 0,
-                 use.ended != EndedWindow{});
+                 use.ended != EndedWindow{}, !use.meters.empty());
     if (was_used) io(io.present(use.last_used_at));
     if (has_credits) io(use.credits);
     if (is_beyond_limit) io.up_to(use.beyond_limit, quota_limit_max);
     if (has_ended) io(use.ended.number, use.ended.spent);
+    if (has_meters) io(use.meters);
     io(use.last_seq, use.quota_spent, use.quota_window);
 }
 
@@ -46,6 +48,8 @@ void append_setting(std::string& out, Timestamp time);
 void append_setting(std::string& out, const RateLimit& rate);
 void append_setting(std::string& out, const QuotaLimit& quota);
 void append_setting(std::string& out, const QuotaOverride& own);
+void append_setting(std::string& out, const std::vector<OwnLimit>& limits);
+void append_setting(std::string& out, const MeterAmounts& amounts);
 void append_setting(std::string& out, const AddressRange& range);
 void append_setting(std::string& out, const Resource& resource);
 void append_setting(std::string& out, const ImportedHash& hash);

@@ -109,6 +109,13 @@ struct FlaggedReader {
         if (const Duration window(in.signed_number()); window > Duration{}) quota.window = window;
         in.text(quota.time_zone);
     }
+    void read(std::vector<OwnLimit>& limits) { read_record(limits); }
+    void read(MeterAmounts& amounts) { read_record(amounts); }
+    [[gnu::noinline]] void read_record(auto& value) {
+        FieldReader record(in.text());
+        record(value);
+        in.require(record.is_complete());
+    }
     void read(AddressRange& range) {
         std::ranges::copy(in.bytes(range.base.bytes.size()), range.base.bytes.begin());
         range.prefix_bits = static_cast<std::uint8_t>(in.number(prefix_bits_max));
@@ -160,7 +167,8 @@ inline constexpr std::uint64_t rare_values =
     extension_flag(Setting::allowed_origins) | extension_flag(Setting::trust) |
     extension_flag(Setting::customer_since) | extension_flag(Setting::closed_at) |
     extension_flag(Setting::quota_override) | extension_flag(Setting::next_plan) |
-    extension_flag(Setting::next_plan_at);
+    extension_flag(Setting::next_plan_at) | extension_flag(Setting::named_limits) |
+    extension_flag(Setting::overage_caps);
 
 // For a record that has none of the flags in `Absent`.
 template <std::uint64_t Absent>

@@ -66,9 +66,31 @@ Hash128 hash128(const std::string& record) {
     return {load_u64(bytes.substr(0, 8)), load_u64(bytes.substr(8, 8))};
 }
 
-// A row that comes very late would set the cell back to its own window, and free the current one.
-void count_in_window(RateCell& cell, const RateLimit& rate, const UseRow& row, Timestamp recorded) {
-    if (recorded - row.last <= 2 * rate.window) cell.add(row.spent, rate, row.first, row.last);
+// Takes the places of checks that another node or run has answered. `key` is the entry's state.
+void count_in_windows(const Tables& tables, const KeyEntry& entry, const KeyState& key,
+                      const UseRow& row, Timestamp recorded) {
+    thread_local MeterAmounts meters;
+    meters.clear();
+    std::uint64_t cost = row.cost;
+    for (const MeterUse& use : row.meters->uses) {
+        if (use.meter == cost_meter)
+            cost = use.places;
+        else
+            meters.push_back({use.meter, use.places});
+    }
+    const KeyTerms terms = terms_in(tables, entry, key);
+    terms.each_limit({cost, meters}, [&](const AppliedLimit& limit) {
+        // A row that comes very late would set the cell back to its window, and free the current.
+        if (!limit.rate || recorded - row.last > 2 * limit.rate->window) return;
+        if (row.count == 0 && (limit.is_shared || limit.counter() != 0)) return;
+        const bool is_weighted = limit.named && limit.named->meter != checks_meter;
+        const auto places = static_cast<std::uint32_t>(
+            is_weighted ? std::min<std::uint64_t>(limit.units, UINT32_MAX) : row.spent);
+        if (places == 0) return;
+        const KeyEntry& holder = limit.is_shared ? *tables.find_key(terms.account->id) : entry;
+        holder.rate_cell(limit.counter())
+            .add(places, *limit.rate, row.first, row.last, is_weighted ? places / row.count : 1);
+    });
 }
 
 // The part that all nodes and all versions agree on.
@@ -106,17 +128,6 @@ KeyUse KeyEntry::use() const {
     return use ? use->unpacked() : unused(record());
 }
 
-RateCell& KeyEntry::burst() const {
-    const std::scoped_lock lock(workspace.bursts_mutex);
-    return workspace.bursts[this];
-}
-
-std::uint64_t KeyEntry::burst_bits() const {
-    const std::scoped_lock lock(workspace.bursts_mutex);
-    const auto found = workspace.bursts.find(this);
-    return found == workspace.bursts.end() ? 0 : found->second.bits();
-}
-
 WorkspaceEntry::~WorkspaceEntry() {
     delete state.load();
 }
@@ -144,6 +155,27 @@ KeyTerms terms_in(const Tables& tables, const KeyEntry& entry, const KeyState& k
     const KeyEntry* found = key.settings.account ? tables.find_key(*key.settings.account) : nullptr;
     if (found) found->read(account);
     return {key, entry.workspace.state.load()->document, found ? &account : nullptr};
+}
+
+RateCounts further_rates_of(const Tables& tables, const KeyEntry& entry) {
+    RateCounts counts = entry.workspace.rates.counts_of(entry);
+    if (counts.empty() || tables.known_format() < burst_draws_format) return {};
+    thread_local KeyState key;
+    entry.read(key);
+    const KeyTerms terms = terms_in(tables, entry, key);
+    std::erase_if(counts, [&terms](const auto& count) {
+        return count.first != burst_counter && !rate_with_counter(terms, count.first);
+    });
+    return counts;
+}
+
+const RateLimit* rate_with_counter(const KeyTerms& terms, std::uint64_t counter) {
+    if (counter <= burst_counter) return terms.rate(Limit::rate, counter == burst_counter);
+    for (const NamedLimit& limit : terms.payer().named_limits()) {
+        if (limit.counter == counter && !limit.is_quota())
+            return limit.is_per_key == (terms.account != nullptr) ? &limit.rate : nullptr;
+    }
+    return nullptr;
 }
 
 Tables::Tables() = default;
@@ -176,8 +208,8 @@ WorkspaceEntry& Tables::workspace_entry(std::string_view slug) {
 // An entry is whole before anything leads to it, the array itself too.
 WorkspaceEntry& Tables::add_workspace(WorkspaceState state) {
     assert(!find_workspace(state.document.slug));
-    WorkspaceEntry& entry =
-        workspaces_.emplace_back(new WorkspaceState(std::move(state)), workspaces_.size(), grants_);
+    WorkspaceEntry& entry = workspaces_.emplace_back(new WorkspaceState(std::move(state)),
+                                                     workspaces_.size(), grants_, rates_);
     by_slug_.insert(hash_of(entry.slug), entry.number);
     return entry;
 }
@@ -224,17 +256,20 @@ void Tables::set_use(KeyEntry& entry, const KeyUse& use) {
 
 void Tables::watch_balance(const KeyEntry& entry, std::uint64_t seq) {
     const KeyRecord& record = entry.record();
-    if (!record.may_have_overdraft() && !(balances_.is_in_use() && record.has_plan())) return;
+    if (!record.may_have_overdraft() && !record.has_named_limits() &&
+        !(balances_.is_in_use() && record.has_plan()))
+        return;
     thread_local KeyState state;
     entry.read(state);
     balances_.note_change(entry, state, seq);
 }
 
 void Tables::watch_plan(const WorkspaceEntry& workspace, const PlanSet& set, std::uint64_t seq) {
-    const auto& quota = set.after.quota;
-    balances_.note_quota(quota);
+    balances_.note_plan(set.after);
     if (!balances_.is_in_use()) return;  // a customer's own overdraft counts too
-    if (set.action != PlanAction::changed || quota == set.before.quota) return;
+    if (set.action != PlanAction::changed ||
+        (set.after.quota == set.before.quota && set.after.named_limits == set.before.named_limits))
+        return;
     KeyState key;
     for (const KeyEntry* entry : workspace.keys) {
         if (!entry->use_.load() || !entry->record().has_plan()) continue;
@@ -270,8 +305,7 @@ void Tables::apply_created(const Event& event, const KeyCreated& created, const 
     assert(!find_key(created.key));
     thread_local KeyState state;
     assign_born(state, event.envelope, created, leaf);
-    balances_.note_quota(state.settings.quota);
-    if (const auto& own = state.settings.quota_override) balances_.note_quota(own->values);
+    balances_.note_settings(state.settings);
     add_key(created.key, workspace_entry(state.workspace), KeyRecord::make(state, grants_));
     by_digest_.insert(hash_of(created.digest), keys_.size() - 1);
 }
@@ -323,7 +357,7 @@ void Tables::apply_workspace(const Event& event, const std::string& slug) {
     if (event.envelope.seq <= entry.loaded_seq) return;
     WorkspaceState state = *entry.state.load(std::memory_order_relaxed);
     evolve(state, event);
-    if (kept_) kept_->narrow(state.document);
+    if (kept_) kept_->narrow(state);
     reclaimer_.retire(entry.state.exchange(new WorkspaceState(std::move(state))));
     const auto* changed = std::get_if<WorkspaceChanged>(&event.body);
     if (!kept_ || !changed) return;
@@ -337,7 +371,7 @@ void Tables::restrict_to(std::shared_ptr<const KeptRestrictions> kept) {
         if (!find_workspace(slug)) continue;
         WorkspaceEntry& entry = workspace_entry(slug);
         WorkspaceState state = *entry.state.load();
-        kept_->narrow(state.document);
+        kept_->narrow(state);
         reclaimer_.retire(entry.state.exchange(new WorkspaceState(std::move(state))));
     }
     narrow_kept_keys();
@@ -361,6 +395,7 @@ void Tables::apply_plan_event(const Event& event, const PlanSet& set) {
     const Plan* known = state.plans.find(set.slug);
     if (known && known->revision >= set.revision) return;  // a light edge's snapshot had it
     evolve(state, event);
+    if (kept_) kept_->narrow(state);
     reclaimer_.retire(workspace.state.exchange(new WorkspaceState(std::move(state))));
     if (!set.recounts()) return watch_plan(workspace, set, event.envelope.seq);
     KeyState key;
@@ -393,9 +428,12 @@ void Tables::apply_uses(const Event& event, const KeysUsed& used) {
         KeyEntry& entry = key_entry(row.key);
         if (holds(entry, event.envelope.seq)) continue;
         // Places without checks are handed on from an earlier key, and no node has taken them yet.
-        const bool counts_rate = (!counted_here || row.count == 0) && row.spent > 0;
+        const bool counts_rate =
+            row.count == 0 ? row.spent > 0
+                           : !counted_here && (row.spent > 0 || row.outcome == Outcome::valid);
+        const std::span<const MeterBalance> meters = row.meters->balances;
         const QuotaLimit* quota = nullptr;
-        if (counts_rate || used.flush.number == 0 || row.charged) {
+        if (counts_rate || used.flush.number == 0 || row.charged || !meters.empty()) {
             entry.read(state);
             quota = quota_spent_by(used, state);
         }
@@ -403,18 +441,11 @@ void Tables::apply_uses(const Event& event, const KeysUsed& used) {
         KeyUse use = before;
         evolve(use, row, quota, event.envelope.seq);
         set_use(entry, use);
-        if ((quota || row.charged) && state.quota())
-            balances_.note_spending(entry, *state.quota(), before, use, event.envelope.seq,
+        if (quota || row.charged || !meters.empty())
+            balances_.note_spending(entry, state, meters, before, use, event.envelope.seq,
                                     event.envelope.time);
         secret_uses_.add(event.envelope.seq, row);
-        if (!counts_rate) continue;
-        const KeyTerms terms = terms_in(*this, entry, state);
-        const Timestamp time = event.envelope.time;
-        if (terms.rate) count_in_window(entry.rate, *terms.rate, row, time);
-        if (row.count == 0) continue;
-        if (terms.burst) count_in_window(entry.burst(), *terms.burst, row, time);
-        if (terms.account_rate)
-            count_in_window(key_entry(terms.account->id).rate, *terms.account_rate, row, time);
+        if (counts_rate) count_in_windows(*this, entry, state, row, event.envelope.time);
     }
 }
 
@@ -501,6 +532,17 @@ void Tables::apply_from_feed(Event& event, const Digest& leaf) {
     // The feed may lack a command's first event, which has the count, so always expect another.
     event.envelope.command_events = 2;
     apply(event, leaf);
+    // The row that states the new balance isn't in the feed, but a credit must hold at once.
+    const auto* credited = std::get_if<KeyCredited>(&event.body);
+    if (!credited || !changing_ || changing_->state.seq != event.envelope.seq) return;
+    const bool is_of_cost = credited->meter.empty();
+    const MeterBalance* known =
+        changing_->use.meters.find(is_of_cost ? cost_meter : std::string_view(credited->meter));
+    if (is_of_cost && !known) return;
+    MeterBalance balance = known ? *known : MeterBalance{.meter = credited->meter};
+    balance.credits += credited->units;
+    balance.credits -= std::min(balance.credits, credited->withdrawn);
+    changing_->use.meters.restate({&balance, 1});
 }
 
 std::optional<GroupFeed> Tables::feed(const EdgeGroupId& group) const {
@@ -673,10 +715,20 @@ void Tables::expect_entries(auto items, auto id_of, bool with_records) const {
         if (entry && with_records) entry->fetch_ahead();
         if (entry) entry->fetch_use_ahead();
     }
+    if (!has_customers()) return;
+    for (const KeyEntry* entry : std::span(entries).first(items.size()))
+        if (entry) entry->fetch_meters_ahead();
 }
 
 void Tables::expect_uses(std::span<const UseRow> rows) const {
-    expect_entries(rows, [](const UseRow& row) { return row.key; }, false);
+    // Customers' rows follow each other, and applying one reads its record and its balances.
+    const bool are_billed = !rows.empty() && rows.front().billed.has_value();
+    expect_entries(rows, [](const UseRow& row) { return row.key; }, are_billed);
+    if (!are_billed) return;
+    for (const UseRow& row : rows.first(std::min(rows.size(), uses_expected_at_once)))
+        for (const MeterBalance& balance : row.meters->balances)
+            for (std::size_t at = 0; at < sizeof balance; at += 64)
+                __builtin_prefetch(reinterpret_cast<const char*>(&balance) + at);
 }
 
 void Tables::expect_keys(std::span<const KeyId> ids) const {
@@ -730,7 +782,7 @@ void Tables::load_log_key(std::string key) {
 
 void Tables::load_workspace(WorkspaceState state) {
     const std::uint64_t seq = state.seq;
-    for (const Plan& plan : state.plans.all()) balances_.note_quota(plan.terms.quota);
+    for (const Plan& plan : state.plans.all()) balances_.note_plan(plan.terms);
     add_workspace(std::move(state)).loaded_seq = seq;
 }
 
@@ -767,7 +819,8 @@ bool Tables::load_keys(std::vector<LoadedKey>& keys) {
         watch_balance(entry, key.seq);
         if (!key.older.empty()) secret_uses_.load(key.id, std::move(key.secret_uses));
         entry.rate.restore(key.rate_bits);
-        if (key.burst_bits != 0) entry.burst().restore(key.burst_bits);
+        for (const auto& [counter, bits] : key.further_rates)
+            entry.rate_cell(counter).restore(bits);
         loaded_seqs_.push_back(key.seq);
         newest_loaded_ = std::max(newest_loaded_, key.seq);
     }

@@ -25,7 +25,7 @@
 #include "projections/tables/origin_index.hpp"
 #include "projections/tables/packed_use.hpp"
 #include "projections/tables/plan_counts.hpp"
-#include "projections/tables/rate_cell.hpp"
+#include "projections/tables/rate_cells.hpp"
 #include "projections/tables/reclaimer.hpp"
 #include "projections/tables/secret_uses.hpp"
 #include "projections/tables/status_tree.hpp"
@@ -64,9 +64,11 @@ public:
     // The same, into the room that `key` has.
     void read(KeyState& key) const;
     KeyUse use() const;
-    // The count for KeyTerms::burst. Few keys have one, so the first call allocates it.
-    RateCell& burst() const;
-    std::uint64_t burst_bits() const;  // 0 without one
+    // `rate`, or the cell of another RateId::counter, which the first call makes.
+    RateCell& rate_cell(std::uint64_t counter) const;
+    [[gnu::always_inline]] void fetch_meters_ahead() const {
+        if (const PackedUse* counts = use_.load()) counts->fetch_meters_ahead();
+    }
 
     const KeyId id;
     WorkspaceEntry& workspace;
@@ -84,13 +86,19 @@ private:
 
 struct WorkspaceEntry {
     // Takes over what is made of it.
-    WorkspaceEntry(const WorkspaceState* made, std::size_t place, const Grants& all_grants)
-        : slug(made->document.slug), number(place), grants(all_grants), state(made) {}
+    WorkspaceEntry(const WorkspaceState* made, std::size_t place, const Grants& all_grants,
+                   RateCells& all_rates)
+        : slug(made->document.slug),
+          number(place),
+          grants(all_grants),
+          rates(all_rates),
+          state(made) {}
     ~WorkspaceEntry();
 
     const std::string slug;
     const std::size_t number;  // its place in Tables::workspaces()
     const Grants& grants;      // of the keys of all workspaces
+    RateCells& rates;          // likewise
     std::atomic<const WorkspaceState*> state;
     GrowingArray<const KeyEntry*> keys;  // in the order of their creation
     // Including closed and erased ones. The order can differ between nodes.
@@ -98,11 +106,13 @@ struct WorkspaceEntry {
     mutable StatusTree statuses{*this};  // filled by the threads that read it
     PlanCounts plan_counts;
     mutable TextIndex texts;  // by place; empty unless a TextIndexer runs
-    mutable std::mutex bursts_mutex;
-    mutable std::unordered_map<const KeyEntry*, RateCell> bursts;  // see KeyEntry::burst()
 
     std::uint64_t loaded_seq = 0;
 };
+
+inline RateCell& KeyEntry::rate_cell(std::uint64_t counter) const {
+    return counter == 0 ? rate : workspace.rates.cell(*this, counter);
+}
 
 // How many keys the workspace had after the event `seq`.
 std::size_t keys_created_by(const WorkspaceEntry& workspace, std::uint64_t seq);
@@ -292,7 +302,8 @@ public:
         std::vector<std::uint64_t> older{};  // likewise
         KeyUse use;
         SecretUses::OfKey secret_uses{};
-        std::uint64_t rate_bits = 0, burst_bits = 0;
+        std::uint64_t rate_bits = 0;
+        RateCounts further_rates{};
         std::uint64_t seq = 0;  // of the newest event that it holds, whatever that was about
     };
     // The next one, before any key that names it. False if it is none, or was there.
@@ -333,6 +344,7 @@ private:
     std::unique_ptr<SessionSpill> spill_;  // may be null; must outlive the reclaimer
     mutable Reclaimer reclaimer_;
     Grants grants_{reclaimer_};
+    RateCells rates_;
     GrowingArray<WorkspaceEntry> workspaces_;
     GrowingArray<KeyEntry> keys_;
     NumberIndex by_id_{reclaimer_};      // in keys_
@@ -390,5 +402,9 @@ private:
 
 // Looks up the key's account. The result lasts until this thread's next call. Needs a ReadGuard.
 KeyTerms terms_in(const Tables& tables, const KeyEntry& entry, const KeyState& key);
+// For snapshots and light edges: the further cells whose limits still apply; none below format 6.
+RateCounts further_rates_of(const Tables& tables, const KeyEntry& entry);
+// The limit that counts in that cell of `terms.key`; null if none does.
+const RateLimit* rate_with_counter(const KeyTerms& terms, std::uint64_t counter);
 
 }}  // namespace keyledger::projections

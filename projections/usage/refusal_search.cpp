@@ -1,6 +1,7 @@
 #include "projections/usage/refusal_search.hpp"
 
 #include "ledger/base/unicode.hpp"
+#include "ledger/rules/quota.hpp"
 #include "projections/tables/key_search.hpp"
 #include "projections/usage/units_reading.hpp"
 
@@ -30,7 +31,7 @@ KeyId take_last_key(std::vector<KeyId>& keys) {
 
 bool is_same_cause(const RefusalCause& one, const RefusalCause& other) {
     const auto kind = [](const RefusalCause& cause) {
-        return std::tie(cause.code, cause.by, cause.is_resolved, cause.values,
+        return std::tie(cause.code, cause.by, cause.is_resolved, cause.values, cause.exceeded,
                         cause.now.key.state.settings.account);
     };
     // A key's quota has numbers and a remedy of its own.
@@ -45,6 +46,16 @@ void merge_causes(RefusalCause& known, RefusalCause other) {
     known.count += other.count;
     known.keys += other.keys;
     known.total += other.total;
+}
+
+// What a key has used of the account's quota that refused it.
+UnitsQuestion weight_question(const RefusalCause& cause, const KeyId& key = {}) {
+    const NamedLimit* named = cause.now.named_limit(cause.exceeded);
+    const auto quota = named ? named->allowance : cause.now.account->state.quota();
+    return {.key = key,
+            .since = start_of_quota(quota, cause.now.at),
+            .in_account = true,
+            .meter = named ? named->meter : std::string()};
 }
 
 }  // namespace
@@ -187,16 +198,14 @@ void RefusalSearch::explain_next() {
     const RefusalCause& cause = causes_.emplace_back(std::move(found));
     const PastKey* payer = cause.now.of(cause.by);
     if (cause.code != Outcome::quota_exceeded || cause.by != Refuser::account || !payer) return;
-    to_weigh_ = keys_used({.account = payer->state.id}, start_of_quota(payer->state, period_.now));
+    to_weigh_ = keys_used({.account = payer->state.id}, weight_question(cause).since);
     // The heaviest of only some keys would be misleading.
     if (to_weigh_.size() > weighed_keys_max) to_weigh_.clear();
 }
 
 void RefusalSearch::weigh(const KeyId& key) {
     RefusalCause& cause = causes_.back();
-    const Timestamp since = start_of_quota(cause.now.of(Refuser::account)->state, period_.now);
-    const std::uint64_t units =
-        find_units(history_.log(), tables_, {.key = key, .since = since, .in_account = true});
+    const std::uint64_t units = find_units(history_.log(), tables_, weight_question(cause, key));
     if (units > (cause.heaviest ? cause.heaviest->units : 0))
         cause.heaviest = HeaviestKey{key, key_now(key).state.settings.name, units};
 }

@@ -7,6 +7,7 @@
 #include "ledger/rules/traded_units.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "projections/indexes/index_cursor.hpp"
+#include "projections/indexes/meter_notes.hpp"
 #include "projections/usage/daily_feed.hpp"
 
 #include <algorithm>
@@ -154,6 +155,13 @@ std::map<Timestamp, UsageCounts> LogBefore::buckets(const KeyId& key, BucketWidt
     return found;
 }
 
+UsageCounts UnitTally::as_asked(const UsageCounts& counts) const {
+    if (reads_notes()) return counts_of_meter(counts, scope_.question.meter);
+    UsageCounts rest = counts;
+    std::erase_if(rest.paid, [](const PaidUnits& line) { return !meter_of_note(line).empty(); });
+    return rest;
+}
+
 void UnitTally::restart(Timestamp from) {
     from_ = from;
     lots_ = {};
@@ -213,7 +221,7 @@ bool UnitTally::read_whole_days(const LogBefore& past) {
     restart(first + Duration(1));  // later than `since`, so that it never passes for complete
     for (const auto& [day, counts] :
          past.buckets(question.key, BucketWidth::day, first, last->envelope.time + days(1)))
-        add_whole(day, days(1), counts);
+        add_whole(day, days(1), as_asked(counts));
     return suffices();
 }
 
@@ -257,7 +265,7 @@ void UnitTally::read(const LogBefore& past) {
     for (const auto& [day, counts] :
          all_buckets(past.history.log(), scope_.question.key, BucketWidth::stated_day,
                      bucket_start(since, BucketWidth::day), past.removed.before))
-        add_removed_day(past, day, counts);
+        add_removed_day(past, day, as_asked(counts));
     add_days(kept);
 }
 
@@ -289,7 +297,10 @@ void UnitTally::add(const Event& event) {
 }
 
 void UnitTally::add(const UseRow& row, std::uint64_t seq) {
-    if (row.is_of_removed_day()) return add_reports(counts_of_row(row, BucketWidth::day));
+    if (row.is_of_removed_day()) {
+        if (reads_notes()) return add_meter(row, row.first);
+        return add_reports(as_asked(counts_of_row(row, BucketWidth::day)));
+    }
     const Timestamp exact = time_of_use(row.first, row.last);
     const bool is_dated = row.used_at != Timestamp{};
     if (Boundary{from_, scope_.question.after_seq}.follows(exact, seq) ||
@@ -300,6 +311,7 @@ void UnitTally::add(const UseRow& row, std::uint64_t seq) {
     const Timestamp earliest = refunds_.empty() ? from_ : refunds_.back().time + Duration(1);
     const Timestamp minute = std::max(bucket_start(exact, BucketWidth::minute), earliest);
     const Timestamp time = keeps_order() ? exact : std::min(exact, minute);
+    if (reads_notes()) return add_meter(row, time);
     if (row.billed && row.billed->has_split) {
         if (is_trade(*row.billed)) return trade_lots(lots_, row);
         const PaidUnits line = paid_units_of(row);
@@ -310,6 +322,16 @@ void UnitTally::add(const UseRow& row, std::uint64_t seq) {
     add_unstated({.first = time, .last = time, .units = row.cost});
     add_refund({exact, is_dated ? row.used_at : exact,
                 row.billed ? row.billed->refunded + row.billed->refunded_late : row.refunded});
+}
+
+void UnitTally::add_meter(const UseRow& row, Timestamp time) {
+    const auto add_line = [&](const PaidUnits& line) {
+        if (line.is_change()) add_change(line);
+        add_lots(time, time, {&line, 1});
+    };
+    if (scope_.question.meter == checks_meter) add_line(implied_checks(row));
+    for (const MeterUse& use : row.meters->uses)
+        if (use.meter == scope_.question.meter) add_line(metered_units(row, use));
 }
 
 // Buckets put a late report before the refunds that followed its checks, so events must too.
@@ -400,15 +422,16 @@ void UnitTally::add_buckets(const LogBefore& past, BucketWidth width, Timestamp 
     const Duration length = length_of(width);
     const bool is_day = width == BucketWidth::day;
     const Duration finer_kept = (is_day ? hour_buckets_kept : minute_buckets_kept) - length;
-    for (const auto& [start, counts] : past.buckets(scope_.question.key, width, from, until)) {
-        if (start + length <= from_) continue;
+    for (const auto& [start, all] : past.buckets(scope_.question.key, width, from, until)) {
+        const UsageCounts counts = as_asked(all);
+        if (start + length <= from_ || (reads_notes() && counts.paid.empty())) continue;
         const bool is_inside = start < scope_.until.time;
         if (!hides_boundary(start, length, counts) &&
             !(is_inside && hides_order(start, length, counts))) {
             add_reports(counts);
             if (is_inside) add_whole(start, length, counts);
         } else if (width == BucketWidth::minute || start + finer_kept < past.tables.ledger_time()) {
-            add_rows(past, width, start, counts);
+            add_rows(past, width, start, all);
         } else {
             add_buckets(past, is_day ? BucketWidth::hour : BucketWidth::minute, start,
                         start + length);
@@ -495,7 +518,8 @@ void UnitTally::add_removed_day(const LogBefore& past, Timestamp day, const Usag
     if (end == SIZE_MAX && scope_.question.after_seq > 0 && day <= from_ &&
         past.seq_from(day) <= scope_.question.after_seq)
         return;
-    if (first == 0 && end == SIZE_MAX) return add_whole(day, length, counts);
+    // Notes have no marks, so a meter's units count at the end of the day.
+    if (first == 0 && (end == SIZE_MAX || reads_notes())) return add_whole(day, length, counts);
     UsageCounts inside;
     for (const StatedUse& stated :
          past.history.summaries(scope_.question.key, past.seq_from(day), SIZE_MAX)) {
@@ -546,7 +570,8 @@ UnitsAnswer UnitTally::answer() const {
         if (lot.is_opening && question.asked == UnitsAsked::count) continue;
         answer.units = std::min(answer.units + lot.units, question.enough);
         if (lot.paid == Paid::credits) answer.from_credits += lot.units;
-        if (lot.paid == Paid::overage || lot.paid == Paid::unstated) answer.unpaid += lot.units;
+        if (lot.paid == Paid::overage || (lot.paid == Paid::unstated && question.meter.empty()))
+            answer.unpaid += lot.units;
     }
     return answer;
 }

@@ -70,6 +70,12 @@ private:
     };
 
     bool keeps_order() const { return scope_.question.asked == UnitsAsked::lots; }
+    // The meter `cost` is the rows' own.
+    bool reads_notes() const {
+        return !scope_.question.meter.empty() && scope_.question.meter != cost_meter;
+    }
+    UsageCounts as_asked(const UsageCounts& counts) const;
+    void add_meter(const UseRow& row, Timestamp time);
     void restart(Timestamp from);
     std::vector<std::uint64_t> newest_events(const LogBefore& past, std::size_t limit) const;
     // These two start afresh, and return whether they have found enough.

@@ -4,8 +4,10 @@
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/plan.hpp"
 #include "ledger/rules/quota.hpp"
+#include "ledger/rules/statement_sums.hpp"
 #include "ledger/rules/traded_units.hpp"
 #include "projections/indexes/index_cursor.hpp"
+#include "projections/indexes/meter_notes.hpp"
 #include "projections/indexes/statement_rows.hpp"
 #include "projections/tables/index_feed.hpp"
 #include "projections/tables/key_search.hpp"
@@ -98,11 +100,16 @@ void UnitsReading::read(std::uint64_t end) {
     read_life(past);
     if (question_.asked >= UnitsAsked::lots) read_refunded_debt(past);
     if (payer_.revision == 0 || question_.asked == UnitsAsked::changes) return;
+    if (question_.meter == checks_meter && question_.asked == UnitsAsked::count)
+        read_older_checks(past);
     own_.read(past);
+    if (!question_.meter.empty()) return;
     const bool has_removed_days =
         std::max(question_.since, payer_.created_at) < past.removed.before;
     if (charges_) {
-        read_members(past);
+        charges_->read(past);
+        find_members(past);
+        for (auto& member : members_) member.second.read(past);
         has_old_summary_ =
             has_removed_days && has_old_summary_since(past, payer_.id, question_.since);
     }
@@ -183,6 +190,7 @@ void UnitsReading::follow_payer(const Event& event) {
         follow_change(envelope, *changed);
     else if (const auto* credited = std::get_if<KeyCredited>(&event.body))
         follow_credit(envelope, *credited);
+    if (!question_.meter.empty()) return;
     // A plain account has rows only for what its quota has counted.
     const bool has_members = is_plain_account() && question_.asked == UnitsAsked::count;
     own_.scope().only_charges = is_plain_account() && !has_members;
@@ -193,6 +201,7 @@ void UnitsReading::follow_payer(const Event& event) {
 }
 
 void UnitsReading::follow_credit(const Envelope& envelope, const KeyCredited& credited) {
+    if (!credited.meter.empty()) return;
     credited_[envelope.seq] = credited.net_units();
     if (envelope.time >= credits_since_) paid_debts_ += credited.spent;
 }
@@ -224,8 +233,7 @@ void UnitsReading::follow_change(const Envelope& envelope, const KeyChanged& cha
     }
 }
 
-void UnitsReading::read_members(const LogBefore& past) {
-    charges_->read(past);
+void UnitsReading::find_members(const LogBefore& past) {
     std::set<KeyId> keys;
     {
         const ReadGuard reading = tables_.read();
@@ -249,7 +257,24 @@ void UnitsReading::read_members(const LogBefore& past) {
         for (const std::uint64_t seq :
              past.history.newest_key_events(key, past.end, SIZE_MAX, KeyEvents::life_cycle))
             if (const auto read = past.history.event(seq)) follow_member(read->event);
-    for (auto& member : members_) member.second.read(past);
+}
+
+// Before format 6, only the buckets of a customer's keys count their checks.
+void UnitsReading::read_older_checks(const LogBefore& past) {
+    const std::uint64_t seq = std::min(split_format_seq(log_), past.end - 1);
+    const auto move = payer_.created_seq < seq ? past.history.event(seq) : std::nullopt;
+    if (!move || move->event.envelope.time < question_.since) return;
+    begin_after(own_.scope().question, move->event.envelope);
+    find_members(past);
+    for (auto& [key, stay] : std::exchange(members_, {})) {
+        UnitTally::Scope& scope = stay.scope();
+        if (scope.question.after_seq > seq) continue;
+        scope.question.meter.clear();
+        if (scope.until.seq == 0 || scope.until.seq > seq)
+            scope.until = {move->event.envelope.time, seq + 1};
+        stay.read(past);
+        older_checks_ += stay.answer().checks;
+    }
 }
 
 void UnitsReading::follow_member(const Event& event) {
@@ -335,7 +360,8 @@ std::optional<KeyId> UnitsReading::only_key() const {
 UnitsAnswer UnitsReading::answer() const {
     UnitsAnswer answer = own_.answer();
     answer.changes = changes_;
-    if (question_.asked != UnitsAsked::count) return answer;
+    answer.units += older_checks_;
+    if (question_.asked != UnitsAsked::count || !question_.meter.empty()) return answer;
     if (charges_) {
         UnitsAnswer sum = charges_->answer();
         for (const auto& member : members_) sum.units += member.second.answer().units;
@@ -358,6 +384,26 @@ std::uint64_t find_units(const EventLog& log, const Tables& tables, const UnitsQ
     UnitsReading reading(log, tables, question);
     reading.read(tables.applied() + 1);
     return reading.answer().units;
+}
+
+std::map<Timestamp, MeterSums> find_meter_usage(const LogBefore& past, const KeyId& key,
+                                                BucketWidth width, Timestamp since,
+                                                Timestamp until) {
+    const Timestamp kept = std::max(since, past.removed.before);
+    until = bucket_start(until - Duration(1), width) + length_of(width);
+    auto buckets = past.buckets(key, width, kept, until);
+    if (width == BucketWidth::day && since < kept)
+        buckets.merge(all_buckets(past.history.log(), key, BucketWidth::stated_day, since,
+                                  std::min(until, kept)));
+    std::map<Timestamp, MeterSums> found;
+    for (const auto& [start, counts] : buckets) {
+        for (const PaidUnits& line : counts.paid) {
+            const std::string meter(meter_of_note(line));
+            if (!meter.empty() && !is_built_in_meter(meter) && line.total() != 0)
+                add_booked(found[start][meter], line.total());
+        }
+    }
+    return found;
 }
 
 }}  // namespace keyledger::projections

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace keyledger { inline namespace projections {
@@ -32,7 +33,8 @@ private:
     bool is_plain_account() const { return payer_.is_account() && !payer_.is_customer(); }
     void read_life(const LogBefore& past);
     void read_refunded_debt(const LogBefore& past);
-    void read_members(const LogBefore& past);
+    void find_members(const LogBefore& past);
+    void read_older_checks(const LogBefore& past);
     void read_credits(const LogBefore& past);
     void follow_payer(const Event& event);
     void follow_change(const Envelope& envelope, const KeyChanged& changed);
@@ -52,6 +54,7 @@ private:
     std::map<std::uint64_t, std::int64_t> credited_;  // by seq
     Timestamp credits_since_{};  // `since`, or the start of its day if that is removed
     std::uint64_t paid_debts_ = 0;
+    std::uint64_t older_checks_ = 0;  // of a customer, before format 6
     // Unless rows state their credits: the first event, and the credits before it, at least.
     std::optional<std::uint64_t> held_seq_;
     std::uint64_t held_ = 0;
@@ -61,5 +64,12 @@ private:
 
 // The units as of now, on the caller's thread.
 std::uint64_t find_units(const EventLog& log, const Tables& tables, const UnitsQuestion& question);
+
+// What a key's or customer's rows add to each of the workspace's meters, in the buckets that begin
+// from `since` until before `until`.
+using MeterSums = std::map<std::string, std::int64_t>;
+std::map<Timestamp, MeterSums> find_meter_usage(const LogBefore& past, const KeyId& key,
+                                                BucketWidth width, Timestamp since,
+                                                Timestamp until);
 
 }}  // namespace keyledger::projections

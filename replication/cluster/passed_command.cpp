@@ -151,7 +151,11 @@ bool may_be_passed(const Command& command) {
 
 std::size_t encoded_bytes_max(const UseRow& row) {
     constexpr std::size_t without_texts = 256;
-    return without_texts + row.scope.size() + row.resource.size();
+    std::size_t bytes = without_texts + row.scope.size() + row.resource.size();
+    if (!row.meters) return bytes;
+    constexpr std::size_t without_name = 32;
+    for (const MeterUse& use : row.meters->uses) bytes += without_name + use.meter.size();
+    return bytes + without_name + row.meters->exceeded.size();
 }
 
 std::string encode_passed(const Submission& said, Random& salts) {

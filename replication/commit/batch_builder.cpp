@@ -5,6 +5,7 @@
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/log/idempotency_row.hpp"
 #include "ledger/log/read_watch.hpp"
+#include "ledger/policy/customer_meters.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/stored/event_codec.hpp"
@@ -219,7 +220,9 @@ Result<Decision> BatchBuilder::decide_from(Readings* readings, const Submission&
 
 Result<void> BatchBuilder::start_due_plans(const Command& command, Timestamp now,
                                            Readings* readings) {
-    if (now < first_due_plan_) return {};
+    const auto* use = std::get_if<UseKey>(&command);
+    if (now < first_due_plan_ && !(use && customer_to_recount(growing_.view(), *use, now)))
+        return {};
     std::vector<KeyId> due = due_customers(growing_.view(), command, now);
     if (due.empty()) return {};
     end_uses();

@@ -4,6 +4,7 @@
 #include "ledger/decide/decide_refunds.hpp"
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/log/read_watch.hpp"
+#include "ledger/policy/customer_meters.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/values/ledger_format.hpp"
 #include "replication/commit/batch_mark.hpp"
@@ -166,7 +167,10 @@ bool CheckBatches::has_missed() const {
 void CheckBatches::start_due_plans(const CheckBatch& checks, Timestamp now,
                                    std::set<KeyId>* unstarted) {
     postponed_.clear();
-    if (now < builder_.first_due_plan_) return;
+    const auto awaits_recount = [&](const auto& use) {
+        return use && customer_to_recount(view_, *use, now);
+    };
+    if (now < builder_.first_due_plan_ && std::ranges::none_of(checks.uses, awaits_recount)) return;
     // A sender of version 0.4.0 answers 503 once a check has stayed undecided for half a second.
     if (!require_format(circumstances(), split_format)) unstarted = nullptr;
     for (std::size_t i = 0; i < checks.uses.size(); ++i) {
@@ -192,8 +196,11 @@ void CheckBatches::decide_checks(const CheckBatch& checks, const Digest& slot,
         // A sender that named the slot could occupy those of other kinds of request.
         const Digest own_slot = use->idempotency ? check_slot(use->repeat_name) : Digest{};
         if (use->idempotency && !may_share(checks, own_slot, shared)) continue;
-        if (builder_.uses_ && builder_.uses_->bytes + stored_bytes_max(*use) > use_rows_bytes_max)
-            break;
+        std::size_t bytes = stored_bytes_max(*use);
+        // Its row may also state the balances of the built-in meters, and repeat another.
+        if (view_.formats().agreed >= meters_format)
+            bytes += (use->meters.size() + 3) * meter_stored_bytes;
+        if (builder_.uses_ && builder_.uses_->bytes + bytes > use_rows_bytes_max) break;
         Result<Decision> decision = decision_on(given, *use);
         if (!decision) continue;
         result.verdicts[i] = {VerdictKind::decided, decision->use};
@@ -226,6 +233,7 @@ void CheckBatches::decide_keyed_checks(const CheckBatch& checks, BatchVerdicts& 
             submission.request_id = std::to_string(claim_of(checks.sender, checks.tag, i));
         const Result<Receipt> receipt = builder_.add(submission, readings_);
         if (has_missed()) return;  // its next plan has become due this moment
+        if (!receipt && customer_to_recount(view_, *use, builder_.now(), true)) continue;
         EdgeVerdict& verdict = result.verdicts[i];
         verdict.kind = VerdictKind::mismatched;
         if (!receipt) continue;
@@ -305,7 +313,7 @@ Result<Receipt> CheckBatches::refund_keyed(Submission refund, const KeyedCheck& 
     // A retry gets a new receipt, but no more time.
     if (event->envelope.time + receipt_lifetime < builder_.now())
         return Rejection{Refusal::receipt_expired};
-    refund.command = RefundKey{rows[0].key, rows[0].cost, ShownCheck{rows[0].last, true}};
+    refund.command = refund_of_rows(rows);
     const std::size_t changes = claim_rows(*charge).size;
     Digest slot = sha256({"refunded check\n", name_of_charge(*charge)});
     if (claims_on(*charge).empty())

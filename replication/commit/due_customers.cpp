@@ -1,6 +1,7 @@
 #include "replication/commit/due_customers.hpp"
 
 #include "ledger/base/unicode.hpp"
+#include "ledger/policy/customer_meters.hpp"
 #include "ledger/rules/billing_period.hpp"
 
 #include <algorithm>
@@ -25,6 +26,8 @@ std::vector<KeyId> due_customers(const LedgerView& view, const Command& command,
         [&]<class Kind>(const Kind& asked) {
             if constexpr (OneOf<Kind, UseKey>) {
                 add(view.key_of_digest(asked.digest));
+                if (const KeyState* customer = customer_to_recount(view, asked, now))
+                    due.push_back(customer->id);
             } else if constexpr (OneOf<Kind, SetCustomer>) {
                 add(view.customer(asked.workspace, tidied(asked.owner)));
             } else if constexpr (OneOf<Kind, RecordUses, RecordEdgeUses>) {

@@ -1,5 +1,6 @@
 #pragma once
-// Finds the customers whose next plan must start before a command is decided.
+// Finds the customers whose next plan must start before a command is decided, or whose named
+// quotas must be recounted before a check.
 
 #include "ledger/policy/ledger_view.hpp"
 #include "projections/tables/tables.hpp"

@@ -154,6 +154,20 @@ std::optional<QuotaLimit> PendingHistory::quota_at(const KeyId& id, Timestamp ti
     return quota;
 }
 
+std::optional<std::string> PendingHistory::plan_before_next(const KeyId& id, Timestamp time) const {
+    const KeyEntry* entry = tables_.find_key(id);
+    if (!entry) return {};
+    const KeyState committed = entry->state();
+    std::optional<std::string> plan;
+    const std::optional<Envelope> newest = envelope(view_.key(id)->seq);
+    if (newest && is_next_plan_due(committed, newest->time) && !is_next_plan_due(committed, time))
+        plan = committed.settings.plan;
+    const History history(log_, tables_.use_tail());
+    for (const KeyChanged& changed : changes_after(history, committed, time))
+        if (changed.has(Setting::plan) && changed.effective_at > time) plan = changed.before.plan;
+    return plan;
+}
+
 std::optional<Timestamp> PendingHistory::joined_start(const KeyId& id, Timestamp boundary) const {
     const KeyEntry* entry = tables_.find_key(id);
     if (!entry) return {};
@@ -223,12 +237,14 @@ std::optional<UnitsAnswer> PendingHistory::read_here(const UnitsQuestion& questi
 }
 
 UnitsAnswer PendingHistory::units(const UnitsQuestion& question) const {
+    const ReadWatch reads;
     std::optional<UnitsAnswer> answer;
     // A new payer has no past that would be worth a wait.
     if (!readings_ || !tables_.find_key(question.key)) answer = read_here(question);
     if (!answer && readings_) answer = readings_->ask(question);
     if (!answer && !readings_) ReadWatch::note({"the usage can't be read before the next commit"});
-    return std::move(answer).value_or(UnitsAnswer{});
+    if (answer) answer->is_unread = reads.has_failed();
+    return std::move(answer).value_or(UnitsAnswer{.is_unread = true});
 }
 
 }}  // namespace keyledger::replication

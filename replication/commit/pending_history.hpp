@@ -39,6 +39,7 @@ public:
     std::uint64_t seq_at(Timestamp time) const override;
     std::optional<KeyId> account_at(const KeyId& id, Timestamp time) const override;
     std::optional<QuotaLimit> quota_at(const KeyId& id, Timestamp time) const override;
+    std::optional<std::string> plan_before_next(const KeyId& id, Timestamp time) const override;
     std::optional<std::vector<Event>> life_cycle(const KeyId& id) const override;
     bool has_returned(const KeyId& id, const LeaseTag& run, std::uint64_t after) const override;
     std::optional<Timestamp> joined_start(const KeyId& id, Timestamp boundary) const override;

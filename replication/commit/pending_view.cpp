@@ -368,30 +368,26 @@ void PendingView::each_person(const std::string& metadata,
 }
 
 // A key that the batch itself creates has no window yet: nobody can have used it.
-RateCell* PendingView::rate_cell(const KeyId& id) const {
-    if (const KeyEntry* entry = tables_.find_key(id)) return &entry->rate;
-    const KeyEntry* entry = tables_.find_key(burst_id(id));
-    return entry ? &entry->burst() : nullptr;
+RateCell* PendingView::rate_cell(const RateId& id) const {
+    const KeyEntry* entry = tables_.find_key(id.key);
+    return entry ? &entry->rate_cell(id.counter) : nullptr;
 }
 
-bool PendingView::rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const {
-    const RateCell* cell = rate_cell(id);
-    return !cell || cell->open(limit, now);
-}
-
-std::uint32_t PendingView::rate_taken(const KeyId& id, const RateLimit& limit,
+std::uint32_t PendingView::rate_taken(const RateId& id, const RateLimit& limit,
                                       Timestamp now) const {
     const RateCell* cell = rate_cell(id);
     return cell ? limit.limit - cell->remaining(limit, now) : 0;
 }
 
-bool PendingView::take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
+bool PendingView::take_rate(const RateId& id, const RateLimit& limit, Timestamp now,
+                            std::uint32_t weight) {
     RateCell* cell = rate_cell(id);
-    return !cell || cell->take(limit, now).has_value();
+    return !cell || cell->take(limit, now, weight).has_value();
 }
 
-void PendingView::return_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
-    if (RateCell* cell = rate_cell(id)) cell->give_back(limit, now);
+void PendingView::return_rate(const RateId& id, const RateLimit& limit, Timestamp now,
+                              std::uint32_t weight) {
+    if (RateCell* cell = rate_cell(id)) cell->give_back(limit, now, weight);
 }
 
 std::optional<Timestamp> PendingView::end_in_calendar(const QuotaLimit& quota,

@@ -91,10 +91,12 @@ public:
     PlanUsers plan_users(std::string_view workspace, std::string_view slug) const override;
     void each_person(const std::string& metadata,
                      const std::function<void(const KeyState&)>& visit) const override;
-    bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
-    std::uint32_t rate_taken(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
-    bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
-    void return_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
+    std::uint32_t rate_taken(const RateId& id, const RateLimit& limit,
+                             Timestamp now) const override;
+    bool take_rate(const RateId& id, const RateLimit& limit, Timestamp now,
+                   std::uint32_t weight) override;
+    void return_rate(const RateId& id, const RateLimit& limit, Timestamp now,
+                     std::uint32_t weight) override;
     std::optional<Timestamp> end_in_calendar(const QuotaLimit& quota, Timestamp now) const override;
 
     // The time zones that were needed since the last call, and that this machine lacks.
@@ -123,7 +125,7 @@ private:
     void carry_leases(const Event& event);
     // Whether it has come through apply_last().
     bool is_sealed(const Event& event) const { return sealed_ && &sealed_->back().event == &event; }
-    RateCell* rate_cell(const KeyId& id) const;
+    RateCell* rate_cell(const RateId& id) const;
 
     const Tables& tables_;
     PendingHistory history_;

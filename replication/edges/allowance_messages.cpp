@@ -1,6 +1,10 @@
 #include "replication/edges/allowance_messages.hpp"
 
 #include "ledger/base/fields.hpp"
+#include "ledger/values/meter_codec.hpp"
+
+#include <algorithm>
+#include <iterator>
 
 namespace keyledger { inline namespace replication {
 namespace {
@@ -9,6 +13,18 @@ constexpr std::uint64_t limits_version = 1;
 constexpr std::uint64_t check_batch_version = 2;
 // An answer has the balances of each key and its account. Signed numbers leave room for sums.
 constexpr FieldFormat limits_format{.items_max = 2 * allowance_items_max, .zigzag_max = 1ULL << 60};
+
+bool is_of_named_limit(const LimitLeft& left) {
+    return left.which == Limit::named;
+}
+
+bool has_named_parts(const LimitsAnswer& answer) {
+    for (const EdgeVerdict& verdict : answer.verdicts)
+        if (std::ranges::any_of(verdict.use.limits, is_of_named_limit)) return true;
+    return std::ranges::any_of(answer.balances, [](const KeyBalance& balance) {
+        return !balance.use.meters.empty() || !balance.further_rates.empty();
+    });
+}
 
 }  // namespace
 
@@ -23,12 +39,15 @@ void fields(auto& io, MaybeConst<Idempotency> auto& idempotency) {
 }
 void fields(auto& io, MaybeConst<UseKey> auto& use) {
     io(use.digest, use.workspace, use.environment, use.scopes, use.resource, use.address);
-    const auto [record_address, derived, is_further] =
-        io.flags(use.record_address, use.derived, use.is_further);
+    const auto [record_address, derived, is_further, has_meters, assumes] =
+        io.flags(use.record_address, use.derived, use.is_further, !use.meters.empty(),
+                 use.assumed_meters.has_value());
     io.derive(use.is_further, is_further);
     io.derive(use.record_address, record_address);
     io.derive(use.derived, derived);
     io(use.cost, use.origin, use.idempotency, use.repeat_name);
+    if (has_meters) io(use.meters, use.paid_meters);
+    if (assumes) io(io.present(use.assumed_meters));
 }
 void fields(auto& io, MaybeConst<RateDraw> auto& draw) {
     io(draw.key, draw.length, draw.window, draw.counted, draw.needed, draw.expected, draw.returned,
@@ -52,23 +71,48 @@ void fields(auto& io, MaybeConst<KeyBalance> auto& balance) {
     io(balance.key, balance.revision, use.total, use.last_used_at, use.quota_spent,
        use.quota_window, use.credits, balance.rate_bits, balance.holders);
 }
-void fields(auto& io, MaybeConst<EdgeVerdict> auto& verdict) {
+void fields(auto& io, MaybeConst<LimitLeft> auto& left) {
+    auto& [window, used, credits, balance, is_known] = left.standing;
+    io(left.name, left.counter, window, used, credits, balance, is_known);
+}
+template <class Io>
+void fields(Io& io, MaybeConst<EdgeVerdict> auto& verdict) {
     io.up_to(verdict.kind, VerdictKind::replayed);
     io.up_to(verdict.use.outcome, static_cast<Outcome>(outcomes_count - 1));
-    io.up_to(verdict.use.exceeded, Limit::account_quota);
-    io(verdict.use.quota_remaining, verdict.use.account_remaining);
+    io.up_to(verdict.use.exceeded, Limit::named);
+    if (verdict.use.exceeded == Limit::named) io(verdict.use.exceeded_name);
+    for (const Limit which : {Limit::quota, Limit::account_quota}) {
+        std::int64_t remaining = verdict.use.remaining(which);
+        io(remaining);
+        if constexpr (Io::is_reading) verdict.use.add_remaining(which, remaining);
+    }
 }
 void fields(auto& io, MaybeConst<AllowanceRequest> auto& request) {
     io.constant(limits_version);
     io(request.draws, request.changes, request.balances);
+    if (!io.has_more(1, std::ranges::any_of(request.draws, &RateDraw::counter))) return;
+    io.constant(limits_version);  // or a stray byte would pass for a counter
+    for (auto& draw : request.draws) io(draw.counter);
+    io.require(std::ranges::any_of(request.draws, &RateDraw::counter));
 }
 void fields(auto& io, MaybeConst<EdgeCheckRequest> auto& request) {
     io.constant(limits_version);
     io(request.uses);
 }
-void fields(auto& io, MaybeConst<LimitsAnswer> auto& answer) {
+template <class Io>
+void fields(Io& io, MaybeConst<LimitsAnswer> auto& answer) {
     io.constant(limits_version);
     io(answer.seq, answer.grants, answer.verdicts, answer.balances);
+    if (!io.has_more(1, has_named_parts(answer))) return;
+    for (auto& verdict : answer.verdicts) {
+        auto& limits = verdict.use.limits;
+        std::vector<LimitLeft> named;
+        std::ranges::copy_if(limits, std::back_inserter(named), is_of_named_limit);
+        io(named);
+        if constexpr (Io::is_reading) std::ranges::move(named, std::back_inserter(limits));
+    }
+    for (auto& balance : answer.balances) io(balance.use.meters, balance.further_rates);
+    io.require(has_named_parts(answer));
 }
 void fields(auto& io, MaybeConst<Withdrawal> auto& withdrawal) {
     io(withdrawal.batch.lane, withdrawal.batch.number, withdrawal.event, withdrawal.position,

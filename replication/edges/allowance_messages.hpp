@@ -4,6 +4,7 @@
 #include "ledger/decide/check_batch.hpp"
 #include "ledger/decide/decide.hpp"
 #include "ledger/rules/command.hpp"
+#include "projections/tables/rate_cells.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -27,6 +28,9 @@ struct RateDraw {
     std::uint32_t expected = 0;  // for checks to come
     std::uint32_t returned = 0;
     std::uint64_t pool = 0;  // that the edge last drew from in this window; 0 if it hasn't
+    std::uint64_t counter = 0;
+
+    RateId id() const { return {key, counter}; }
 };
 
 struct RateGrant {
@@ -50,6 +54,7 @@ struct KeyBalance {
     KeyUse use{};                 // without last_seq
     std::uint64_t rate_bits = 0;  // RateCell::bits()
     LeaseHolders holders{};
+    RateCounts further_rates{};  // since format 6
 };
 
 struct AllowanceRequest {

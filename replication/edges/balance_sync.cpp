@@ -1,6 +1,8 @@
 #include "replication/edges/balance_sync.hpp"
 
 #include "ledger/base/fields.hpp"
+#include "ledger/rules/meter_quota.hpp"
+#include "ledger/values/meter_codec.hpp"
 
 #include <algorithm>
 
@@ -15,6 +17,18 @@ constexpr std::size_t asked_balances_max = 400;
 constexpr FieldFormat balance_request_format{.items_max = asked_balances_max};
 constexpr FieldFormat balance_page_format{.items_max = balance_page_keys_max + asked_balances_max,
                                           .zigzag_max = 2 * quota_limit_max};
+// A page ends with the group of keys that takes it to balance_page_keys_max meters.
+constexpr std::size_t listed_at_once = 250;
+
+// Visits the counter of each quota with an overdraft, and what is left of it.
+void each_overdraft(const KeyState& key, const KeyUse& use, Timestamp now, auto visit) {
+    if (key.quota() && key.quota()->overdraft > 0)
+        visit(0, quota_remaining(*key.quota(), use, now));
+    for (const NamedLimit& limit : key.named_limits()) {
+        if (limit.allowance.overdraft > 0 && use.meters.find(limit.meter))
+            visit(limit.counter, standing_of(limit, use, now).room(limit));
+    }
+}
 
 }  // namespace
 
@@ -32,6 +46,9 @@ void fields(auto& io, MaybeConst<BalanceRequest> auto& request) {
 void fields(auto& io, MaybeConst<BalancePage> auto& page) {
     io.constant(balances_version);
     io(page.seq, page.counts, page.next);
+    if (!io.has_more(1, std::ranges::any_of(page.counts, &QuotaCounts::has_meters))) return;
+    for (auto& counts : page.counts) io(counts.total, counts.meters, counts.running_out);
+    io.require(std::ranges::any_of(page.counts, &QuotaCounts::has_meters));
 }
 
 std::string encode_balances(const BalanceRequest& request) {
@@ -57,7 +74,9 @@ QuotaCounts counts_of(const KeyEntry& entry, const KeyState& key) {
             .plan_revision = key.plan.revision,
             .spent = use.quota_spent,
             .window = use.quota_window,
-            .credits = use.credits};
+            .credits = use.credits,
+            .total = key.named_limits().empty() ? 0 : use.total,
+            .meters = use.meters};
 }
 
 void restate_counts(Tables& tables, const KeyEntry& entry, const QuotaCounts& counts) {
@@ -65,6 +84,8 @@ void restate_counts(Tables& tables, const KeyEntry& entry, const QuotaCounts& co
     use.quota_spent = counts.spent;
     use.quota_window = counts.window;
     use.credits = counts.credits;
+    use.total = std::max(use.total, counts.total);
+    use.meters = counts.meters;
     tables.restate_use(counts.key, use);
 }
 
@@ -75,21 +96,31 @@ BalancePage list_balances(const Tables& tables, const EdgeGroup& group,
     const auto& cursor = request.cursor;
     const bool continues = cursor && cursor->node == node && cursor->boot == boot;
     const BalanceWatch& watch = tables.balances();
-    WatchedChanges changes = watch.changes_after(
-        continues ? cursor->position : WatchPosition{.seq = request.from_seq}, keys_max);
-    if (changes.has_more) page.next = BalanceCursor{node, boot, changes.last};
-
     const ReadGuard reading = tables.read();
-    for (const KeyId& id : request.keys) changes.keys.push_back(tables.find_key(id));
     KeyState key;
-    for (const KeyEntry* entry : changes.keys) {
-        if (!entry || !group.has_workspace(entry->workspace.slug)) continue;
+    std::size_t meters = 0;
+    const auto add = [&](const KeyEntry* entry) {
+        if (!entry || !group.has_workspace(entry->workspace.slug)) return;
         entry->read(key);
-        if (!key.quota() || key.quota()->overdraft == 0) continue;
-        page.counts.push_back(counts_of(*entry, key));
-        page.counts.back().is_running_out =
-            watch.is_running_out(*entry, quota_remaining(*key.quota(), entry->use(), now), now);
-    }
+        if (!is_watched(key)) return;
+        QuotaCounts& counts = page.counts.emplace_back(counts_of(*entry, key));
+        meters += counts.meters.all().size();
+        each_overdraft(key, entry->use(), now, [&](std::uint64_t counter, std::int64_t left) {
+            if (!watch.is_running_out({entry, counter}, left, now)) return;
+            if (counter == 0)
+                counts.is_running_out = true;
+            else
+                counts.running_out.push_back(counter);
+        });
+    };
+    WatchedChanges changes{.last = continues ? cursor->position : WatchPosition{request.from_seq}};
+    do {
+        changes = watch.changes_after(changes.last, std::min(keys_max, listed_at_once));
+        keys_max -= changes.keys.size();
+        std::ranges::for_each(changes.keys, add);
+    } while (changes.has_more && keys_max > 0 && meters < balance_page_keys_max);
+    if (changes.has_more) page.next = BalanceCursor{node, boot, changes.last};
+    for (const KeyId& id : request.keys) add(tables.find_key(id));
     return page;
 }
 
@@ -126,10 +157,12 @@ bool BalanceSync::take(BalancePage& page, Timestamp now) {
         }
         unshown_.erase(counts.key);
         restate_counts(tables_, *entry, counts);
-        if (counts.is_running_out && key.quota()) {
-            const std::int64_t remaining = quota_remaining(*key.quota(), entry->use(), now);
-            watch.mark_running_out(*entry, remaining, now);
-        }
+        if (!counts.is_running_out && counts.running_out.empty()) return false;
+        each_overdraft(key, entry->use(), now, [&](std::uint64_t counter, std::int64_t left) {
+            if (counter == 0 ? counts.is_running_out
+                             : std::ranges::count(counts.running_out, counter) > 0)
+                watch.mark_running_out({entry, counter}, left, now);
+        });
         return false;
     });
     cursor_ = page.next;

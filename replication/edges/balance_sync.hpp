@@ -23,6 +23,12 @@ struct QuotaCounts {
     std::uint64_t spent = 0;
     std::int64_t window = 0, credits = 0;
     bool is_running_out = false;
+    // Only of a customer with named limits. Their standings depend on KeyUse::total too.
+    std::uint64_t total = 0;
+    MeterBalances meters{};
+    std::vector<std::uint64_t> running_out{};  // by NamedLimit::counter
+
+    bool has_meters() const { return total > 0 || !meters.empty(); }
 };
 
 // Where a list goes on. Only the same run of the same voter can use it.

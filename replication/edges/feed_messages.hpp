@@ -3,6 +3,7 @@
 
 #include "ledger/base/fields.hpp"
 #include "ledger/log/feed_heads.hpp"
+#include "projections/tables/rate_cells.hpp"
 #include "replication/edges/upstream_keys.hpp"
 
 #include <cstddef>
@@ -58,10 +59,15 @@ struct FeedKey {
     std::uint64_t workspace = 0;  // its position in the snapshot
     std::string_view record{};
     std::uint64_t rate_bits = 0;
+    RateCounts further_rates{};
 };
 
 void fields(auto& io, MaybeConst<FeedKey> auto& key) {
-    io(key.id, key.workspace, key.record, key.rate_bits);
+    constexpr std::uint64_t has_rates = std::uint64_t{1} << 32;
+    std::uint64_t workspace = key.workspace | (key.further_rates.empty() ? 0 : has_rates);
+    io(key.id, workspace, key.record, key.rate_bits);
+    io.derive(key.workspace, workspace & ~has_rates);
+    if ((workspace & has_rates) != 0) io(key.further_rates);
 }
 
 struct FeedLeaf {

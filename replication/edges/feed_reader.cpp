@@ -192,6 +192,7 @@ bool FeedReader::load_keys(std::string_view records) {
         key.id = sent.id;
         key.workspace = sent.workspace;
         key.rate_bits = sent.rate_bits;
+        key.further_rates = std::move(sent.further_rates);
         if (in.failed() || !key.take(sent.record)) return false;
         // The tables skip the events that a record already includes.
         key.seq = key.use.last_seq = key.record->head().seq;

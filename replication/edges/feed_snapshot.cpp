@@ -54,7 +54,8 @@ void FeedSnapshot::append_key(std::string& out, const KeyEntry& entry, std::uint
     if (state_.workspace == system_slug && !feed_.scope->has_system_key(reach_of(state_))) return;
     assign_settings(state_.settings, nothing, withheld);
     const std::unique_ptr<const KeyRecord> record(KeyRecord::make(state_, grants_));
-    FieldWriter{out}(FeedKey{entry.id, source_, record->bytes(), entry.rate.bits()});
+    FieldWriter{out}(FeedKey{entry.id, source_, record->bytes(), entry.rate.bits(),
+                             further_rates_of(tables_, entry)});
 }
 
 }}  // namespace keyledger::replication

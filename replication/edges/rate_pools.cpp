@@ -25,7 +25,7 @@ RateGrant RatePools::draw(const RateDraw& asked, const RateLimit& limit, const R
         if (std::get<Timestamp>(pools_.begin()->first) > now - 2 * draw_skew_max) break;
         pools_.erase(pools_.begin());
     }
-    Pool& pool = pools_[{end, limit.window, asked.key}];
+    Pool& pool = pools_[{end, limit.window, asked.id()}];
     if (asked.pool == id_)
         pool.gone -= std::min(asked.returned, pool.gone);
     else

@@ -18,7 +18,7 @@ public:
     // `id` is not 0, and differs between processes: places return only to the pool they came from.
     explicit RatePools(std::uint64_t id) : id_(id) {}
 
-    // `recorded` is this node's own count for the key.
+    // `recorded` is this node's own count.
     RateGrant draw(const RateDraw& asked, const RateLimit& limit, const RateCell& recorded,
                    Timestamp now);
 
@@ -30,7 +30,7 @@ private:
 
     const std::uint64_t id_;
     std::mutex mutex_;
-    std::map<std::tuple<Timestamp, Duration, KeyId>, Pool> pools_;  // by the window's end
+    std::map<std::tuple<Timestamp, Duration, RateId>, Pool> pools_;  // by the window's end
 };
 
 }}  // namespace keyledger::replication

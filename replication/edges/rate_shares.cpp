@@ -54,10 +54,13 @@ void RateShares::Block::advance(const RateLimit& current, Timestamp now) {
 }
 
 // Otherwise those checks would crowd out this window's, although the customer kept to the limit.
-bool RateShares::Block::take_late(bool is_alone) {
-    if (owed == 0 || (late == 0 && !is_alone)) return false;
-    owed -= 1;
-    late -= std::min(late, 1U);
+bool RateShares::Block::take_late(std::uint32_t weight, bool is_alone) {
+    if (owed < weight || (late < weight && !is_alone)) {
+        late = 0;  // or answerable() would wake this check again and again
+        return false;
+    }
+    owed -= weight;
+    late -= std::min(late, weight);
     return true;
 }
 
@@ -67,7 +70,7 @@ std::uint32_t RateShares::Block::at_hand(Timestamp now) const {
 
 std::uint32_t RateShares::Block::expected(Timestamp now) const {
     const std::uint32_t spare = std::min(spare_places, share / spare_places);
-    const std::uint32_t rate = std::max(taken, taken_before);
+    const std::uint32_t rate = std::min(std::max(taken, taken_before), rate_limit_max / 2);
     if (rate < block_checks_min) return spare;
     const Duration ahead = std::min(2 * block_time, window_end(now, limit.window) - now);
     return std::max(spare, static_cast<std::uint32_t>(ahead * rate / block_time));
@@ -96,8 +99,8 @@ bool RateShares::Block::is_due(Timestamp now) const {
     return expected(now) > 0 && at_hand(now) <= expected(now) / 2;
 }
 
-RateShares::Block* RateShares::Shard::find(const KeyId& key, Timestamp now) {
-    const auto found = blocks.find(key);
+RateShares::Block* RateShares::Shard::find(const RateId& id, Timestamp now) {
+    const auto found = blocks.find(id);
     if (found == blocks.end()) return nullptr;
     found->second.advance(found->second.limit, now);
     return &found->second;
@@ -116,7 +119,7 @@ std::uint32_t RateShares::share_of(const RateLimit& limit) const {
 }
 
 RateShares::Block& RateShares::checked_block(const RateMeter& meter, Timestamp now) {
-    Block& block = shard_of(meter.key).blocks[meter.key];
+    Block& block = shard_of(meter.id).blocks[meter.id];
     block.cell = &meter.cell;
     block.advance(meter.limit, now);
     block.share = share_of(meter.limit);
@@ -132,9 +135,9 @@ void RateShares::look_ahead(const RateMeter& meter, std::uint32_t taken, std::ui
     // A burst at the start of a window says little about its pace.
     const Duration passed = std::max(meter.limit.window - rest, block_time / 2);
     if (left > taken * std::min(rest, block_time) / passed) return;
-    const std::scoped_lock lock(shard_of(meter.key).mutex);
+    const std::scoped_lock lock(shard_of(meter.id).mutex);
     Block& block = checked_block(meter, now);
-    block.taken += 1;
+    block.taken += meter.weight;
     block.taken_before =
         std::max(block.taken_before, static_cast<std::uint32_t>(taken * block_time / passed));
 }
@@ -142,45 +145,56 @@ void RateShares::look_ahead(const RateMeter& meter, std::uint32_t taken, std::ui
 // The cell starts at the count in the edge's snapshot, so a restart brings no new share.
 RatePlace RateShares::take(const RateMeter& meter, Timestamp now, bool is_stale) {
     using Kind = RatePlace::Kind;
-    const std::uint32_t limit = meter.limit.limit;
+    const std::uint32_t limit = meter.limit.limit, weight = meter.weight;
+    if (weight == 0) return {Kind::own, remaining(meter, now)};
     const bool is_alone = is_stale || is_cut_off_;
     const std::uint32_t share = is_alone ? limit : share_of(meter.limit);
-    if (const auto left = meter.cell.take({.limit = share, .window = meter.limit.window}, now)) {
+    const RateLimit own{.limit = share, .window = meter.limit.window};
+    if (const auto left = meter.cell.take(own, now, weight)) {
         if (*left <= share / 2 && share >= spare_places && share < limit) [[unlikely]]
             look_ahead(meter, share - *left, *left, now);
         return {Kind::own, *left + limit - share};
     }
-    Shard& shard = shard_of(meter.key);
+    Shard& shard = shard_of(meter.id);
     const std::scoped_lock lock(shard.mutex);
-    if (Block* known = shard.find(meter.key, now); known && known->take_late(is_alone))
+    if (Block* known = shard.find(meter.id, now); known && known->take_late(weight, is_alone))
         return {Kind::late, known->remaining(now)};
-    if (!meter.cell.open(meter.limit, now)) return {};
+    if (!meter.cell.open(meter.limit, now, weight)) return {};
     Block& block = checked_block(meter, now);
-    if (block.held == 0) return {block.is_exhausted(now) ? Kind::denied : Kind::must_draw};
-    if (!meter.cell.take(meter.limit, now)) return {};
-    block.held -= 1;
-    block.taken += 1;
-    return {Kind::drawn, block.remaining(now)};
+    const auto lacking = block.is_exhausted(now) ? Kind::denied : Kind::must_draw;
+    if (block.at_hand(now) < weight) return {lacking};
+    const auto left = meter.cell.take(meter.limit, now, weight);
+    if (!left) return {};
+    const std::uint32_t drawn =
+        std::min(weight, std::max(limit - *left, block.share) - block.share);
+    // A lighter check, which needs no lock, may just have taken the rest of the share.
+    if (drawn > block.held) {
+        meter.cell.give_back(meter.limit, now, weight);
+        return {lacking};
+    }
+    block.held -= drawn;
+    block.taken += weight;
+    return {Kind::drawn, block.remaining(now), drawn};
 }
 
 void RateShares::give_back(const RateMeter& meter, RatePlace place, Timestamp now) {
     if (place.kind == RatePlace::Kind::late) return;
-    meter.cell.give_back(meter.limit, now);
+    meter.cell.give_back(meter.limit, now, meter.weight);
     if (place.kind != RatePlace::Kind::drawn) return;
-    Shard& shard = shard_of(meter.key);
+    Shard& shard = shard_of(meter.id);
     const std::scoped_lock lock(shard.mutex);
-    Block* block = shard.find(meter.key, now);
+    Block* block = shard.find(meter.id, now);
     if (!block || block->window != window_index(now, meter.limit.window)) return;
-    block->held += 1;
-    block->taken -= std::min(block->taken, 1U);
+    block->held += place.drawn;
+    block->taken -= std::min(block->taken, meter.weight);
 }
 
 std::uint32_t RateShares::remaining(const RateMeter& meter, Timestamp now) {
     const RateLimit share{.limit = share_of(meter.limit), .window = meter.limit.window};
     if (is_cut_off_ || meter.cell.open(share, now)) return meter.cell.remaining(meter.limit, now);
-    Shard& shard = shard_of(meter.key);
+    Shard& shard = shard_of(meter.id);
     const std::scoped_lock lock(shard.mutex);
-    const Block* block = shard.find(meter.key, now);
+    const Block* block = shard.find(meter.id, now);
     return block && block->limit == meter.limit ? block->remaining(now)
                                                 : meter.cell.remaining(meter.limit, now);
 }
@@ -201,45 +215,46 @@ void RateShares::note_edges(std::uint64_t running, Duration lease_length, Timest
     if (is_newcomer_ && now >= shares_from_) is_newcomer_ = false;
 }
 
-std::size_t RateShares::answerable(const KeyId& key, Timestamp now) {
-    Shard& shard = shard_of(key);
+std::size_t RateShares::answerable(const RateId& id, Timestamp now) {
+    Shard& shard = shard_of(id);
     const std::scoped_lock lock(shard.mutex);
-    Block* block = shard.find(key, now);
+    Block* block = shard.find(id, now);
     if (!block || is_cut_off_ || block->is_exhausted(now)) return SIZE_MAX;
     block->share = share_of(block->limit);
     return block->at_hand(now) + block->late;
 }
 
-std::vector<KeyId> RateShares::due(Timestamp now) {
-    std::vector<KeyId> keys;
+std::vector<RateId> RateShares::due(Timestamp now) {
+    std::vector<RateId> ids;
     for (Shard& shard : shards_) {
         const std::scoped_lock lock(shard.mutex);
         for (auto entry = shard.blocks.begin(); entry != shard.blocks.end();) {
             Block& block = entry->second;
             block.advance(block.limit, now);
-            if (block.is_due(now)) keys.push_back(entry->first);
+            if (block.is_due(now)) ids.push_back(entry->first);
             const bool is_done =
                 block.held == 0 && !block.is_drawing && now - block.checked_at > empty_pool_time;
             entry = is_done ? shard.blocks.erase(entry) : std::next(entry);
         }
     }
-    return keys;
+    return ids;
 }
 
-std::optional<RateDraw> RateShares::draw(const KeyId& key, std::uint32_t waiting, Timestamp now) {
-    Shard& shard = shard_of(key);
+std::optional<RateDraw> RateShares::draw(const RateId& id, std::uint32_t waiting, Timestamp now) {
+    Shard& shard = shard_of(id);
     const std::scoped_lock lock(shard.mutex);
-    Block* block = shard.find(key, now);
+    Block* block = shard.find(id, now);
     if (!block) return {};
     block->waiting = std::min(waiting, block->cell->remaining(block->limit, now));
     // At a cut-off edge, each lost answer would lose its places.
     if (is_cut_off_ || block->is_draining || (waiting <= block->coming && !block->is_due(now)))
         return {};
-    RateDraw asked{.key = key,
+    RateDraw asked{.key = id.key,
                    .length = block->limit.window,
                    .window = block->window,
                    .needed = waiting - block->coming,
-                   .pool = block->pool};
+                   .pool = block->pool,
+                   .counter = id.counter};
     if (waiting == 0 && block->is_idle(now)) {
         asked.returned = std::exchange(block->held, 0);
     } else {
@@ -256,9 +271,9 @@ std::optional<RateDraw> RateShares::draw(const KeyId& key, std::uint32_t waiting
 
 void RateShares::settle(const RateDraw& asked, const std::optional<RateGrant>& grant,
                         Timestamp now) {
-    Shard& shard = shard_of(asked.key);
+    Shard& shard = shard_of(asked.id());
     const std::scoped_lock lock(shard.mutex);
-    Block* block = shard.find(asked.key, now);
+    Block* block = shard.find(asked.id(), now);
     if (!block) return;
     block->coming -= std::min(block->coming, asked.needed + asked.expected);
     block->is_drawing = block->coming > 0;

@@ -19,17 +19,19 @@
 
 namespace keyledger { inline namespace replication {
 
-// The rate limit of a key or account, and its count in the tables.
+// A rate limit of a key or account, its count in the tables, and the places that a check takes.
 struct RateMeter {
-    const KeyId& key;
+    RateId id;
     RateCell& cell;
     const RateLimit& limit;
+    std::uint32_t weight = 1;
 };
 
 struct RatePlace {
     // A `late` place is one of the previous window, for which a check was still waiting at its end.
     enum class Kind : std::uint8_t { denied, must_draw, own, drawn, late } kind = Kind::denied;
-    std::uint32_t left = 0;  // in the window, as far as this node knows
+    std::uint32_t left = 0;   // in the window, as far as this node knows
+    std::uint32_t drawn = 0;  // the part of its weight that the share had no room for
 
     bool is_taken() const { return kind >= Kind::own; }
 };
@@ -50,17 +52,18 @@ public:
     // Whether the leader fails to answer draws in time.
     void set_cut_off(bool is_cut_off) { is_cut_off_ = is_cut_off; }
     bool is_cut_off() const { return is_cut_off_; }
-    // How many checks that got `must_draw` can be answered now, with a place or a denial.
-    std::size_t answerable(const KeyId& key, Timestamp now);
-    // Keys whose places are running low, or lie idle.
-    std::vector<KeyId> due(Timestamp now);
+    // The weight of checks that got `must_draw` and can be answered now, with places or a denial.
+    std::size_t answerable(const RateId& id, Timestamp now);
+    // Those whose places are running low, or lie idle.
+    std::vector<RateId> due(Timestamp now);
+    // `waiting` is what checks need beyond that weight.
     // Nothing if no draw is needed, or enough is under way. Send it at most once, and then `settle`
     // it, without a grant if no answer came. A late grant may still follow that.
-    std::optional<RateDraw> draw(const KeyId& key, std::uint32_t waiting, Timestamp now);
+    std::optional<RateDraw> draw(const RateId& id, std::uint32_t waiting, Timestamp now);
     void settle(const RateDraw& asked, const std::optional<RateGrant>& grant, Timestamp now);
 
 private:
-    // What the edge has drawn for one key.
+    // What the edge has drawn for one limit.
     struct Block {
         RateCell* cell = nullptr;
         RateLimit limit{};
@@ -69,7 +72,7 @@ private:
         std::uint64_t pool = 0;
         std::optional<std::uint32_t> pool_left{};
         std::uint32_t coming = 0;   // asked for, and not settled
-        std::uint32_t waiting = 0;  // checks, as far as the limit has room for them
+        std::uint32_t waiting = 0;  // places, as far as the limit has room for them
         // Checks that waited into this window, and the places that they got in their own.
         std::uint32_t owed = 0, late = 0;
         bool is_drawing = false;
@@ -81,7 +84,7 @@ private:
         Timestamp second{};
 
         void advance(const RateLimit& current, Timestamp now);
-        bool take_late(bool is_alone);
+        bool take_late(std::uint32_t weight, bool is_alone);
         std::uint32_t at_hand(Timestamp now) const;
         std::uint32_t expected(Timestamp now) const;
         std::uint32_t remaining(Timestamp now) const;
@@ -89,14 +92,17 @@ private:
         bool is_idle(Timestamp now) const;
         bool is_due(Timestamp now) const;
     };
+    struct IdHash {
+        std::size_t operator()(const RateId& id) const { return KeyIdHash{}(id.key) ^ id.counter; }
+    };
     struct Shard {
         std::mutex mutex;
-        std::unordered_map<KeyId, Block, KeyIdHash> blocks;
+        std::unordered_map<RateId, Block, IdHash> blocks;
 
-        Block* find(const KeyId& key, Timestamp now);
+        Block* find(const RateId& id, Timestamp now);
     };
 
-    Shard& shard_of(const KeyId& key) { return shards_[key.uuid.back() % shards_.size()]; }
+    Shard& shard_of(const RateId& id) { return shards_[id.key.uuid.back() % shards_.size()]; }
     std::uint32_t share_of(const RateLimit& limit) const;
     std::uint32_t edges_for(const RateLimit& limit) const;
     // The caller holds the shard's lock.

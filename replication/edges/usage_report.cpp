@@ -26,7 +26,7 @@ constexpr std::size_t report_stored_bytes = std::size_t{1024} * 1024;
 enum RowPart : std::uint8_t { row_key = 1, row_kind = 2, row_counts = 4, row_address = 8 };
 constexpr std::uint64_t all_row_parts = 15;
 // Stated beside the parts, and never shared with the row before.
-constexpr std::uint64_t row_overdrawn = 16, row_derived = 32;
+constexpr std::uint64_t row_overdrawn = 16, row_derived = 32, row_metered = 64;
 
 // Unsigned, so that the sums of hostile numbers wrap instead of overflowing.
 std::uint64_t report_milliseconds(Timestamp time) {
@@ -37,11 +37,21 @@ Timestamp report_time(std::uint64_t milliseconds) {
     return Timestamp(Duration(static_cast<std::int64_t>(milliseconds)));
 }
 
+void report_meter_fields(auto& io, auto& meters, auto text) {
+    io.list(meters.uses, [&](auto& use) {
+        text(use.meter);
+        io(use.units, use.places);
+    });
+    text(meters.exceeded);
+}
+
 // `parts` is only for the writer. The reader's `row` holds the previous row.
-void report_row_fields(auto& io, auto& row, std::uint64_t parts, std::uint64_t from, auto text) {
+template <class Io>
+void report_row_fields(Io& io, auto& row, std::uint64_t parts, std::uint64_t from, auto text) {
     if (row.overdrawn) parts |= row_overdrawn;
     if (row.derived) parts |= row_derived;
-    io.up_to(parts, all_row_parts | row_overdrawn | row_derived);
+    if (row.meters) parts |= row_metered;
+    io.up_to(parts, all_row_parts | row_overdrawn | row_derived | row_metered);
     io.derive(row.derived, (parts & row_derived) != 0);
     io.derive(row.overdrawn, (parts & row_overdrawn) != 0);
     if ((parts & row_key) != 0) io(row.key);
@@ -53,6 +63,14 @@ void report_row_fields(auto& io, auto& row, std::uint64_t parts, std::uint64_t f
     }
     if ((parts & row_counts) != 0) io(row.count, row.spent, row.cost);
     if ((parts & row_address) != 0) text(row.address.value);
+    if constexpr (Io::is_reading) {
+        if ((parts & row_metered) == 0)
+            row.meters = {};
+        else
+            report_meter_fields(io, row.meters.edit(), text);
+    } else if (row.meters) {
+        report_meter_fields(io, *row.meters, text);
+    }
     std::uint64_t offset = zigzag(report_milliseconds(row.first) - from);
     std::uint64_t length = report_milliseconds(row.last) - report_milliseconds(row.first);
     io(offset, length);
@@ -182,7 +200,7 @@ std::optional<PackedReport> take_report(std::string_view& from) {
 }
 
 std::optional<std::vector<UseRow>> unpack_rows(const PackedReport& report) {
-    FieldReader in(report.rows);
+    FieldReader in(report.rows, {.items_max = meters_of_check_max + 1});  // and `cost`
     in.bytes(report_salt_bytes);
     std::vector<std::string_view> texts;
     const auto read_text = [&](std::string& text) {

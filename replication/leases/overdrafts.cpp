@@ -27,11 +27,43 @@ struct Overdrawn {
         window_end = end;
     }
 };
-using OverdrawnByKey = boost::unordered_flat_map<const KeyEntry*, Overdrawn>;
+// The payer, and the hash of the quota's name or 0. Two quotas can share a NamedLimit::counter.
+using OverdrawnId = std::pair<const KeyEntry*, std::size_t>;
+// The map takes a position from the high bits, so the quotas of a payer lie side by side.
+struct OverdrawnHash {
+    using is_avalanching = std::true_type;
+    std::size_t operator()(const OverdrawnId& id) const {
+        constexpr std::uint64_t mixer = 0x9e37'79b9'7f4a'7c15;
+        const std::uint64_t payer = reinterpret_cast<std::uintptr_t>(id.first) * mixer;
+        return ((payer ^ payer >> 32) * mixer) ^ (id.second & 0xff);
+    }
+};
+using OverdrawnByKey = boost::unordered_flat_map<OverdrawnId, Overdrawn, OverdrawnHash>;
 
-Overdrawn overdrawn_by(const OverdrawnByKey& all, const KeyEntry* entry) {
+OverdrawnId overdrawn_id(const Payer& payer) {
+    return {payer.entry, payer.named ? std::hash<std::string>{}(payer.named->name) : 0};
+}
+
+Timestamp end_of_quota_window(const QuotaLimit& quota, std::int64_t window, Timestamp now) {
+    return quota_resets_at(quota, window, now).value_or(Timestamp::max());
+}
+
+QuotaStanding stated_standing(const Payer& payer, const KeyUse& use, Timestamp now) {
+    return payer.named ? standing_of(*payer.named, use, now) : standing_of(*payer.quota, use, now);
+}
+
+// Returns the number that checks count down.
+std::int64_t take_standing(Payer& payer, const QuotaStanding& standing, Timestamp now) {
+    payer.standing = standing;
+    if (payer.window_end == Timestamp{})
+        payer.window_end = end_of_quota_window(*payer.quota, standing.window, now);
+    return !payer.named || payer.named->is_unlimited() ? standing.balance
+                                                       : standing.room(*payer.named);
+}
+
+Overdrawn overdrawn_by(const OverdrawnByKey& all, const OverdrawnId& id) {
     if (all.empty()) return {};
-    const auto found = all.find(entry);
+    const auto found = all.find(id);
     return found == all.end() ? Overdrawn{} : found->second;
 }
 
@@ -50,8 +82,9 @@ struct alignas(64) Overdrafts::Shard {
     std::atomic<std::uint64_t> misses{0};
     bool has_sent_open = false;  // whether open units may have reached the ledger
 
-    Estimate estimate(const Payer& payer, const Overdrawn& newer, std::int64_t in_ledger) const {
-        const Overdrawn older = overdrawn_by(sealed, payer.entry);
+    Estimate estimate(const Payer& payer, const OverdrawnId& id, const Overdrawn& newer,
+                      std::int64_t in_ledger) const {
+        const Overdrawn older = overdrawn_by(sealed, id);
         const std::int64_t after_open = in_ledger - newer.units_until(payer.window_end);
         const std::int64_t least = after_open - older.units_until(payer.window_end);
         const std::int64_t most = has_sent_open ? in_ledger : after_open;
@@ -62,14 +95,10 @@ struct alignas(64) Overdrafts::Shard {
     }
 };
 
-Payer::Payer(const KeyEntry& key, const QuotaLimit& limit, const KeyUse& use, Timestamp now)
-    : entry(&key),
-      quota(&limit),
-      window_end(quota_resets_at(limit, use.quota_window, now).value_or(Timestamp::max())) {}
-
 std::uint64_t overdraft_terms(std::span<const Payer> payers, std::uint64_t terms) {
     constexpr std::uint64_t mixer = 0x9e37'79b9'7f4a'7c15;
-    const Timestamp end = std::min(payers.front().window_end, payers.back().window_end);
+    if (std::ranges::none_of(payers, &Payer::units)) return terms;
+    const Timestamp end = std::ranges::min_element(payers, {}, &Payer::window_end)->window_end;
     const auto mixed = static_cast<std::uint64_t>(end.time_since_epoch().count()) ^ terms * mixer;
     return (mixed & ~derived_terms) | (terms & derived_terms) | overdrawn_terms;
 }
@@ -84,78 +113,109 @@ Overdrafts::Shard& Overdrafts::shard_of(const KeyEntry* entry) const {
     return *shards_[reinterpret_cast<std::uintptr_t>(entry) % overdraft_shards];
 }
 
-Payment Overdrafts::pay(std::span<Payer> payers, std::uint64_t cost, Timestamp now,
-                        const BalanceWatch* watch) {
-    const auto units = static_cast<std::int64_t>(cost);
+Payment Overdrafts::pay(std::span<Payer> payers, Timestamp now, const BalanceWatch* watch) {
     if (!was_used_) was_used_ = true;
-    for (Payer& payer : payers) {
-        const Payment::Kind kind = pay_one(payer, units, now, watch);
-        if (kind == Payment::Kind::paid) continue;
-        if (kind == Payment::Kind::ask_leader) ++shard_of(payer.entry).misses;
-        for (const Payer& paid : std::span(payers.data(), &payer)) {
-            Shard& shard = shard_of(paid.entry);
-            const std::scoped_lock lock(shard.mutex);
-            Overdrawn& open = shard.open[paid.entry];
-            open.units -= units;
-            open.in_window -= std::min(units, open.units_until(paid.window_end));
-            open.shown += units;
+    for (auto payer = payers.begin(); payer != payers.end();) {
+        const KeyEntry* entry = payer->entry;
+        Shard& shard = shard_of(entry);
+        std::unique_lock lock(shard.mutex);
+        // A balance that was read before the lock could lack units that have been settled since.
+        const KeyUse use = entry->use();
+        for (; payer != payers.end() && payer->entry == entry; ++payer) {
+            const Payment::Kind kind = pay_one(shard, *payer, use, now, watch);
+            if (kind == Payment::Kind::paid) continue;
+            if (kind == Payment::Kind::ask_leader) ++shard.misses;
+            lock.unlock();
+            take_back({payers.begin(), payer});
+            return {kind, &*payer};
         }
-        return {kind, &payer};
     }
     return {};
 }
 
-Payment::Kind Overdrafts::pay_one(Payer& payer, std::int64_t cost, Timestamp now,
+void Overdrafts::take_back(std::span<const Payer> payers) {
+    for (const Payer& paid : payers) {
+        Shard& shard = shard_of(paid.entry);
+        const std::scoped_lock lock(shard.mutex);
+        Overdrawn& open = shard.open[overdrawn_id(paid)];
+        open.units -= paid.units;
+        open.in_window -= std::min(paid.units, open.units_until(paid.window_end));
+        open.shown += paid.units;
+    }
+}
+
+Payment::Kind Overdrafts::pay_one(Shard& shard, Payer& payer, const KeyUse& use, Timestamp now,
                                   const BalanceWatch* watch) {
+    const std::int64_t cost = payer.units;
+    const std::int64_t stated = take_standing(payer, stated_standing(payer, use, now), now);
     const BalanceKnowledge knowledge = knowledge_;
     const bool is_known = knowledge == BalanceKnowledge::known;
-    if (knowledge == BalanceKnowledge::lost || (!is_known && watch))
-        return Payment::Kind::ask_leader;
-    const auto overdraft = static_cast<std::int64_t>(payer.quota->overdraft);
-
-    Shard& shard = shard_of(payer.entry);
-    const std::scoped_lock lock(shard.mutex);
-    // A balance that was read before the lock could lack units that have been settled since.
-    std::int64_t in_ledger = quota_remaining(*payer.quota, payer.entry->use(), now);
-    if (!is_known) in_ledger = std::max(in_ledger, overdraft);
     const bool is_outdated = !shard.outdated.empty() && shard.outdated.contains(payer.entry);
-    if (is_outdated && watch) return Payment::Kind::ask_leader;
-    // The quota may have been refilled. If not, an earlier excess still counts towards the bound.
-    if (is_outdated && in_ledger < overdraft)
-        in_ledger = overdraft + std::min<std::int64_t>(in_ledger, 0);
-    Overdrawn& open = shard.open[payer.entry];
-    const Estimate left = shard.estimate(payer, open, in_ledger);
-    if (is_known && !is_outdated && left.most < cost) return Payment::Kind::used_up;
-    if (left.least < cost || left.unsettled + cost > overdraft) return Payment::Kind::ask_leader;
-    if (cost > 0 && watch && watch->is_running_out(*payer.entry, in_ledger, now))
-        return Payment::Kind::running_out;
+    const bool is_bounded = !payer.named || !payer.named->is_unlimited();
+    const auto overdraft = static_cast<std::int64_t>(payer.quota->overdraft);
+    std::int64_t in_ledger = stated;
+    if (is_bounded && (!is_known || is_outdated || !payer.standing.is_known)) {
+        if (watch || knowledge == BalanceKnowledge::lost) return Payment::Kind::ask_leader;
+        if (!is_known) in_ledger = std::max(in_ledger, overdraft);
+        // It may have been refilled. If not, an earlier excess still counts towards the bound.
+        if (is_outdated && in_ledger < overdraft)
+            in_ledger = overdraft + std::min<std::int64_t>(in_ledger, 0);
+        payer.standing.balance += in_ledger - stated;
+    }
+    const OverdrawnId id = overdrawn_id(payer);
+    Overdrawn& open = shard.open[id];
+    const Estimate left = shard.estimate(payer, id, open, in_ledger);
+    if (is_bounded) {
+        if (is_known && !is_outdated && left.most < cost) return Payment::Kind::used_up;
+        if (left.least < cost || left.unsettled + cost > overdraft)
+            return Payment::Kind::ask_leader;
+        const WatchedQuota watched{payer.entry, payer.named ? payer.named->counter : 0};
+        if (cost > 0 && watch && watch->is_running_out(watched, in_ledger, now))
+            return Payment::Kind::running_out;
+    }
     open.add(cost, payer.window_end);
-    open.shown = payer.remaining = left.likely - cost;
+    open.shown = left.likely - cost;
+    payer.standing.take(static_cast<std::uint64_t>(in_ledger - open.shown));
     return Payment::Kind::paid;
 }
 
-std::int64_t Overdrafts::remaining(const Payer& payer, std::optional<std::int64_t> in_ledger,
+QuotaStanding Overdrafts::standing(Payer payer, std::optional<QuotaStanding> in_ledger,
                                    Timestamp now) const {
     Shard& shard = shard_of(payer.entry);
     const std::scoped_lock lock(shard.mutex);
-    if (!in_ledger) in_ledger = quota_remaining(*payer.quota, payer.entry->use(), now);
-    return shard.estimate(payer, overdrawn_by(shard.open, payer.entry), *in_ledger).likely;
+    if (!in_ledger) in_ledger = stated_standing(payer, payer.entry->use(), now);
+    const std::int64_t stated = take_standing(payer, *in_ledger, now);
+    const OverdrawnId id = overdrawn_id(payer);
+    const Estimate left = shard.estimate(payer, id, overdrawn_by(shard.open, id), stated);
+    in_ledger->take(static_cast<std::uint64_t>(stated - left.likely));
+    return *in_ledger;
 }
 
 void Overdrafts::recover(const Tables& tables, std::span<const UseRow> rows, Timestamp now) {
     const ReadGuard reading = tables.read();
+    const auto add = [this](const Payer& payer, Timestamp time) {
+        Shard& shard = shard_of(payer.entry);
+        const std::scoped_lock lock(shard.mutex);
+        shard.open[overdrawn_id(payer)].add(payer.units,
+                                            end_of_quota_window(*payer.quota, 0, time));
+        shard.has_sent_open = true;
+        was_used_ = true;
+    };
     KeyState key;
     for (const UseRow& row : rows) {
+        const Timestamp time = std::min(row.first, now);
+        const auto cost = static_cast<std::int64_t>(row.cost);
         for (const KeyEntry* entry = row.overdrawn ? tables.find_key(row.key) : nullptr; entry;
              entry = key.settings.account ? tables.find_key(*key.settings.account) : nullptr) {
             entry->read(key);
-            if (!key.quota()) continue;
-            const Payer payer(*entry, *key.quota(), {}, std::min(row.first, now));
-            Shard& shard = shard_of(entry);
-            const std::scoped_lock lock(shard.mutex);
-            shard.open[entry].add(static_cast<std::int64_t>(row.cost), payer.window_end);
-            shard.has_sent_open = true;
-            was_used_ = true;
+            if (key.quota()) add({entry, &*key.quota(), nullptr, cost}, time);
+            const auto add_named = [&](std::string_view meter, std::int64_t units) {
+                for (const NamedLimit& limit : limits_on(key.named_limits(), meter))
+                    if (limit.is_quota()) add({entry, &limit.allowance, &limit, units}, time);
+            };
+            add_named(checks_meter, row.spent);
+            add_named(cost_meter, cost);
+            for (const MeterUse& use : row.meters->uses) add_named(use.meter, use.units);
         }
     }
 }
@@ -193,20 +253,19 @@ void Overdrafts::seal() {
 }
 
 void Overdrafts::settle(std::span<const KeyEntry* const> unshown) {
-    for (const KeyEntry* entry : unshown) {
-        Shard& shard = shard_of(entry);
-        const std::scoped_lock lock(shard.mutex);
-        const Overdrawn kept = overdrawn_by(shard.sealed, entry);
-        if (shard.sealed.erase(entry) == 0) continue;
-        const auto [open, is_new] = shard.open.try_emplace(entry, kept);
-        if (!is_new) {
-            open->second.units += kept.units;
-            open->second.in_window += kept.units_until(open->second.window_end);
-        }
-        shard.has_sent_open = true;
-    }
+    const boost::unordered_flat_set<const KeyEntry*> keys(unshown.begin(), unshown.end());
     for (const auto& shard : shards_) {
         const std::scoped_lock lock(shard->mutex);
+        for (const auto& [id, kept] : shard->sealed) {
+            if (keys.empty()) break;
+            if (!keys.contains(id.first)) continue;
+            const auto [open, is_new] = shard->open.try_emplace(id, kept);
+            if (!is_new) {
+                open->second.units += kept.units;
+                open->second.in_window += kept.units_until(open->second.window_end);
+            }
+            shard->has_sent_open = true;
+        }
         // It keeps its memory while the load lasts, because growing it would hold up checks.
         if (shard->sealed.size() < shard->sealed.bucket_count() / 16)
             shard->sealed = OverdrawnByKey();

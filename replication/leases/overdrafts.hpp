@@ -2,6 +2,7 @@
 // The units that this node has allowed from overdrafts, until its tables show that the ledger has
 // charged them. README.md explains the bound that follows.
 
+#include "ledger/rules/meter_quota.hpp"
 #include "projections/tables/tables.hpp"
 
 #include <atomic>
@@ -13,21 +14,21 @@
 
 namespace keyledger { inline namespace replication {
 
-// A key or account whose quota has an overdraft.
+// A quota of a key or account that has an overdraft or unlimited overage, and a check's part in it.
 struct Payer {
-    Payer() = default;
-    Payer(const KeyEntry& key, const QuotaLimit& limit, const KeyUse& use, Timestamp now);
-
     const KeyEntry* entry = nullptr;
     const QuotaLimit* quota = nullptr;
-    Timestamp window_end{};
-    std::int64_t remaining = 0;  // set by Overdrafts::pay, for the answer
+    const NamedLimit* named = nullptr;
+    std::int64_t units = 0;
+    Timestamp window_end{};    // if unset, it follows from `standing`
+    QuotaStanding standing{};  // Overdrafts::pay sets it for the answer
 };
 
-// CountedUse::terms of an overdrawn check. They also change when a window of either payer ends.
+// CountedUse::terms of a check that they have paid. If it took any units, it is overdrawn, and the
+// terms also change when a window of any payer ends.
 std::uint64_t overdraft_terms(std::span<const Payer> payers, std::uint64_t terms);
-inline constexpr std::uint64_t overdrawn_terms = std::uint64_t{1} << 63;  // set in all its results
-inline constexpr std::uint64_t derived_terms = std::uint64_t{1} << 62;    // which it keeps
+inline constexpr std::uint64_t overdrawn_terms = std::uint64_t{1} << 63;
+inline constexpr std::uint64_t derived_terms = std::uint64_t{1} << 62;
 
 struct Payment {
     // A quota that is `running_out` is better left to the leader, but the overdraft could pay.
@@ -52,12 +53,11 @@ public:
     Overdrafts(const Overdrafts&) = delete;
     Overdrafts& operator=(const Overdrafts&) = delete;
 
-    // Takes `cost` from all payers or from none. With a `watch`, the node can reach its leader, and
+    // Takes the units of all payers or of none. With a `watch`, the node can reach its leader, and
     // leaves quotas that are running out to it. No seal may come before the check is counted.
-    Payment pay(std::span<Payer> payers, std::uint64_t cost, Timestamp now,
-                const BalanceWatch* watch);
+    Payment pay(std::span<Payer> payers, Timestamp now, const BalanceWatch* watch);
     // What is left after this node's own units: of the leader's word, or else of the tables.
-    std::int64_t remaining(const Payer& payer, std::optional<std::int64_t> in_ledger,
+    QuotaStanding standing(Payer payer, std::optional<QuotaStanding> in_ledger,
                            Timestamp now) const;
 
     // Adds the rows that an earlier run left unreported. Call it before the first check.
@@ -79,8 +79,9 @@ private:
     struct Shard;
     struct Estimate;
     Shard& shard_of(const KeyEntry* entry) const;
-    Payment::Kind pay_one(Payer& payer, std::int64_t cost, Timestamp now,
+    Payment::Kind pay_one(Shard& shard, Payer& payer, const KeyUse& use, Timestamp now,
                           const BalanceWatch* watch);
+    void take_back(std::span<const Payer> payers);
 
     std::vector<std::unique_ptr<Shard>> shards_;
     std::atomic<BalanceKnowledge> knowledge_{BalanceKnowledge::known};

@@ -1,5 +1,6 @@
 #include "replication/notices/due_notices.hpp"
 
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
 
 #include <algorithm>
@@ -15,23 +16,29 @@ std::optional<NoticeRaised> due_expiry(const KeyState& key, Timestamp now) {
     return {};
 }
 
-std::vector<NoticeRaised> due_quota(const KeyState& key, const KeyUse& use, std::uint64_t top_up) {
+std::vector<NoticeRaised> due_quota(const KeyId& key, const NamedLimit& quota, const KeyUse& use,
+                                    std::uint64_t top_up, Timestamp time) {
+    const QuotaStanding standing = standing_of(quota, use, time);
+    // An unused quota of 0 only makes the meter prepaid.
+    if (!standing.is_known || (quota.is_named() && standing.used == 0)) return {};
+    const std::uint64_t limit = quota.allowance.limit;
+    const auto end = quota_resets_at(quota.allowance, standing.window, time).value_or(Timestamp{});
     std::vector<NoticeRaised> due;
-    const std::optional<QuotaLimit>& quota = key.quota();
-    if (!quota) return due;
-    const Timestamp end(quota->window ? *quota->window * (use.quota_window + 1)
-                                      : Duration(use.quota_window));
-    const auto [remaining, credits] = counted_balance(*quota, use);
-    const std::uint64_t whole = quota->limit + (credits > 0 ? top_up : 0);
+    const auto reach = [&](std::uint64_t level) {
+        due.push_back(
+            {NoticeType::quota_reached, key, {end, level, limit}, quota.name, quota.meter});
+    };
+    const std::uint64_t whole = limit + (standing.credits > 0 ? top_up : 0);
     // The last few units of a large credit are no reason to warn while the window has plenty.
-    const std::int64_t in_window = remaining - std::max<std::int64_t>(credits, 0);
+    const std::int64_t in_window = standing.balance - static_cast<std::int64_t>(standing.credits);
     for (const std::uint64_t percent : quota_warning_percents) {
         const auto rest_of = [percent](std::uint64_t units) {
             return static_cast<std::int64_t>(units * (100 - percent) / 100);
         };
-        if (remaining <= rest_of(whole) && in_window <= rest_of(quota->limit))
-            due.push_back({NoticeType::quota_reached, key.id, {end, percent, quota->limit}});
+        if (standing.balance <= rest_of(whole) && in_window <= rest_of(limit)) reach(percent);
     }
+    if (quota.overage_in_force > 0 && standing.room(quota) <= 0)
+        reach(100 + quota.overage_in_force);
     return due;
 }
 

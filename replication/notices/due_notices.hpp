@@ -19,9 +19,10 @@ inline constexpr Duration use_after_end_min = std::chrono::minutes(1);
 // The most urgent warning only: a key that is created with a day to live gets one.
 std::optional<NoticeRaised> due_expiry(const KeyState& key, Timestamp now);
 
-// Every threshold that the key's newest window has reached, the lowest first. While credits are
-// left, the whole is the limit plus `top_up`, the units of the newest credit.
-std::vector<NoticeRaised> due_quota(const KeyState& key, const KeyUse& use, std::uint64_t top_up);
+// Every threshold that a quota has reached at `time`, from the lowest to the end of its overage.
+// While credits are left, the whole is the limit plus `top_up`, the units of the newest credit.
+std::vector<NoticeRaised> due_quota(const KeyId& key, const NamedLimit& quota, const KeyUse& use,
+                                    std::uint64_t top_up, Timestamp time);
 
 std::optional<NoticeRaised> due_use_after_end(const KeyState& key, const UseRow& row);
 

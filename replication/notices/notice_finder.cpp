@@ -1,5 +1,6 @@
 #include "replication/notices/notice_finder.hpp"
 
+#include "ledger/rules/meter_quota.hpp"
 #include "projections/indexes/notice_rows.hpp"
 #include "projections/notices/notice.hpp"
 #include "replication/notices/due_notices.hpp"
@@ -25,6 +26,16 @@ constexpr Duration walk_every = std::chrono::hours(1);
 // A new leader looks back by both: the second reaches across a time in which nobody led.
 constexpr Duration look_back = std::chrono::minutes(10);
 constexpr std::uint64_t look_back_events = 10'000;
+
+// Whether the limit or credits have paid for any units that a customer's row adds to the meter.
+bool spends_balance(const UseRow& row, std::string_view meter) {
+    if (meter == cost_meter)
+        return row.billed && row.billed->units > 0 &&
+               std::cmp_less(row.billed->overage, row.billed->units);
+    return std::ranges::any_of(row.meters->uses, [&](const MeterUse& use) {
+        return use.meter == meter && use.units > 0 && use.overage < use.units;
+    });
+}
 
 }  // namespace
 
@@ -100,6 +111,7 @@ void NoticeFinder::look_at(const Event& event, Timestamp now) {
     const std::uint64_t seq = event.envelope.seq;
     if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
         for (const UseRow& row : used->rows) {
+            if (!row.meters->balances.empty()) look_at_named_quotas(row.key, event.envelope, &row);
             if (row.charged) look_at_quota(row.key, row.excess < row.cost ? seq : 0);
             // The other rows of a flush take nothing from a quota.
             if (row.cost > 0 && used->flush.number == 0) {
@@ -122,20 +134,25 @@ void NoticeFinder::look_at(const Event& event, Timestamp now) {
         // key prepaid.
         const auto* changed = std::get_if<KeyChanged>(&event.body);
         if (changed && changed->changes_quota() && changed->quota_before()) look_at_quota(*id, 0);
+        if (changed) look_at_named_quotas(*id, event.envelope);
     }
 }
 
 // Another quota for a plan may be reached by any of its keys. False until all have been looked at.
 bool NoticeFinder::look_at_plan(const Event& event, Timestamp now) {
     const auto* set = std::get_if<PlanSet>(&event.body);
-    if (!set || !set->before.quota || set->before.quota == set->after.quota) return true;
+    if (!set || set->action != PlanAction::changed) return true;
+    const bool changes_quota = set->before.quota && set->before.quota != set->after.quota;
+    if (!changes_quota && set->before.named_limits == set->after.named_limits) return true;
     const auto& keys = tables_.workspace(event.envelope.workspace).keys;
     const ReadGuard reading = tables_.read();
     const std::size_t end = std::min(keys.size(), next_of_plan_ + keys_per_step);
     for (; next_of_plan_ < end && found_.size() < notices_per_step; ++next_of_plan_) {
         const KeyEntry* entry = keys[next_of_plan_];
         if (!entry->record().has_plan() || !read_wanted(entry, NoticeType::quota_reached)) continue;
-        if (key_.settings.plan != set->slug || key_.settings.quota || key_.revoked_at) continue;
+        if (key_.settings.plan != set->slug || key_.revoked_at) continue;
+        look_at_named_quotas(entry->id, event.envelope);
+        if (!changes_quota || key_.settings.quota) continue;
         if (key_.quota() && !is_window_over(*key_.quota(), entry->use().quota_window, now))
             look_at_quota(entry->id, 0);
     }
@@ -155,16 +172,38 @@ void NoticeFinder::look_at_quota(const KeyId& id, std::uint64_t spent_seq) {
         use = entry->use();
     } while (entry->record().head().seq != key_.seq ||
              (key_.plan.seq != 0 && entry->state().plan.seq != key_.plan.seq));
-    const Refill refill = newest_refill(key_);
-    // A credit that only lessens a debt starts nothing over.
-    const std::uint64_t since = spent_seq > refill.seq ? refill.seq : 0;
-    for (const NoticeRaised& notice : due_quota(key_, use, refill.top_up)) offer(notice, since);
+    // It is judged in the window that was counted last, even if that is over.
+    const std::optional<Duration> length = key_.quota()->window;
+    const Timestamp counted(length ? *length * use.quota_window : Duration(use.quota_window - 1));
+    offer_reached(*find_quota(key_, {}), use, counted, spent_seq);
 }
 
-NoticeFinder::Refill NoticeFinder::newest_refill(const KeyState& key) {
+void NoticeFinder::look_at_named_quotas(const KeyId& id, const Envelope& event, const UseRow* row) {
+    const KeyEntry* const entry = tables_.find_key(id);
+    if (!entry || !entry->record().is_customer()) return;
+    if (!read_wanted(entry, NoticeType::quota_reached) || key_.is_closed()) return;
+    const KeyUse use = entry->use();
+    for (const NamedLimit& limit : key_.named_limits()) {
+        if (!limit.is_quota()) continue;
+        if (row && !std::ranges::count(row->meters->balances, limit.meter, &MeterBalance::meter))
+            continue;
+        const bool spends = row && spends_balance(*row, limit.meter);
+        offer_reached(limit, use, event.time, spends ? event.seq : 0);
+    }
+}
+
+void NoticeFinder::offer_reached(const NamedLimit& quota, const KeyUse& use, Timestamp time,
+                                 std::uint64_t spent_seq) {
+    const Refill refill = quota.is_main ? newest_refill(key_, quota.meter) : Refill{};
+    // A credit that only lessens a debt starts nothing over.
+    const std::uint64_t since = spent_seq > refill.seq ? refill.seq : 0;
+    for (const auto& due : due_quota(key_.id, quota, use, refill.top_up, time)) offer(due, since);
+}
+
+NoticeFinder::Refill NoticeFinder::newest_refill(const KeyState& key, const std::string& meter) {
     if (key.seq == key.created_seq) return {};
     if (refills_.size() >= cached_refills_max) refills_.clear();
-    Refill& refill = refills_[key.id];
+    Refill& refill = refills_[{key.id, meter}];
     if (key.seq < refill.unread_from) return refill;
     const std::vector<std::uint64_t> seqs = history_.key_events(
         key.id, refill.unread_from, std::numeric_limits<std::size_t>::max(), KeyEvents::life_cycle);
@@ -175,6 +214,8 @@ NoticeFinder::Refill NoticeFinder::newest_refill(const KeyState& key) {
         const auto* credited = std::get_if<KeyCredited>(&past->event.body);
         const auto* changed = std::get_if<KeyChanged>(&past->event.body);
         if (credited && credited->withdrawn != 0) continue;
+        if (credited && credited->meter != (meter == cost_meter ? "" : meter)) continue;
+        if (changed && !meter.empty()) continue;  // a named quota never starts unused
         if (credited || (changed && changed->changes_quota() && !changed->quota_before()))
             refill.seq = std::max(refill.seq, *seq);
         if (!credited) continue;
@@ -219,11 +260,10 @@ bool NoticeFinder::read_wanted(const KeyEntry* entry, NoticeType type) {
 }
 
 void NoticeFinder::offer(const NoticeRaised& notice, std::uint64_t since) {
-    const std::pair about{notice.of_key, notice.type};
+    const std::tuple about{notice.of_key, notice.type, notice.limit_name};
     const auto found = newest_found_.find(about);
     const std::optional<NoticeSubject> last =
-        found != newest_found_.end() ? found->second
-                                     : announced(history_.log(), notice.of_key, notice.type, since);
+        found != newest_found_.end() ? found->second : announced(history_.log(), notice, since);
     if (last && !is_news(notice, *last)) return;
     newest_found_[about] = notice.subject;
     found_.push_back(notice);

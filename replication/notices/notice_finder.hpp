@@ -12,6 +12,8 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -46,7 +48,12 @@ private:
     bool look_at_plan(const Event& event, Timestamp now);
     // `spent_seq` is an event that took units from a positive balance, or 0.
     void look_at_quota(const KeyId& id, std::uint64_t spent_seq);
-    Refill newest_refill(const KeyState& key);
+    // Those whose balances the row states, or all of them without a row.
+    void look_at_named_quotas(const KeyId& id, const Envelope& event, const UseRow* row = nullptr);
+    void offer_reached(const NamedLimit& quota, const KeyUse& use, Timestamp time,
+                       std::uint64_t spent_seq);
+    // `meter` is empty for the key's `quota`.
+    Refill newest_refill(const KeyState& key, const std::string& meter);
     void look_at_expiry(const KeyEntry& entry, Timestamp now);
     void walk_keys(Timestamp now);
     void look_at_reviews(Timestamp now);
@@ -66,11 +73,12 @@ private:
     std::size_t next_of_plan_ = 0;           // in the keys of the workspace whose plan has changed
     Timestamp next_walk_{};
     KeyState key_;
-    std::map<KeyId, Refill> refills_;  // a cache, so that checks cause no reads of histories
+    // By key and meter: a cache, so that checks cause no reads of histories.
+    std::map<std::pair<KeyId, std::string>, Refill> refills_;
 
     // Found in this step, and not committed yet.
     std::vector<NoticeRaised> found_;
-    std::map<std::pair<KeyId, NoticeType>, NoticeSubject> newest_found_;
+    std::map<std::tuple<KeyId, NoticeType, std::string>, NoticeSubject> newest_found_;
 };
 
 }}  // namespace keyledger::replication

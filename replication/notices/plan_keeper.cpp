@@ -1,6 +1,7 @@
 #include "replication/notices/plan_keeper.hpp"
 
 #include "ledger/policy/recount.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/values/ledger_format.hpp"
 
 #include <algorithm>
@@ -35,8 +36,40 @@ bool PlanKeeper::step(Timestamp now) {
         std::vector<KeyId> due = workspace.plan_counts.due(now, next_plans_per_command);
         if (!due.empty() && commit_(StartNextPlans{std::move(due)})) has_more = true;
         if (recount_plans(workspace, now)) has_more = true;
+        if (settle_some(workspace, now)) has_more = true;
     }
     return has_more;
+}
+
+// The balances themselves show what is left to do, so a new leader only has to look at them once.
+bool PlanKeeper::settle_some(const WorkspaceEntry& workspace, Timestamp now) {
+    if (tables_.formats()->agreed < meters_format) return false;
+    MeterScan& scan = meters_[workspace.number];
+    if (scan.left == 0) {
+        const ReadGuard reading = tables_.read();
+        for (const Plan& plan : workspace.state.load()->plans.all())
+            if (plan.revision > 1 && plan.seq > scan.seen_seq && plan.seq <= tables_.applied())
+                scan = {plan.seq, workspace.keys.size()};
+    }
+    StartNextPlans command;
+    std::size_t left = std::min(scan.left, workspace.keys.size());
+    const std::size_t end = left - std::min(left, plan_users_scanned_max);
+    KeyState key;
+    for (std::int64_t meters = 0; left > end && meters < recounts_per_command_max;) {
+        const ReadGuard reading = tables_.read();
+        const KeyEntry& entry = *workspace.keys[--left];
+        if (!entry.record().has_plan()) continue;
+        // Only a key with a token has a last use.
+        const KeyUse use = entry.use();
+        if (use.total == 0 || (use.last_used_at && use.meters.empty())) continue;
+        entry.read(key);
+        const std::int64_t unsettled = std::ssize(unsettled_meters(key, use, now));
+        if (unsettled > 0) command.customers.push_back(key.id);
+        meters += unsettled;
+    }
+    if (!command.customers.empty() && !commit_(std::move(command))) return false;
+    scan.left = left;
+    return left > 0;
 }
 
 bool PlanKeeper::recount_plans(const WorkspaceEntry& workspace, Timestamp now) {
@@ -59,7 +92,7 @@ void PlanKeeper::find_change(const WorkspaceEntry& workspace, const Plan& plan, 
                              Progress& progress) const {
     const std::uint64_t seen = std::exchange(progress.seen_seq, plan.seq);
     // The change itself has recounted a small plan. The margin is for users who have left since.
-    const auto [keys, accounts] = workspace.plan_counts.of(plan.slug);
+    const auto [keys, accounts, customers] = workspace.plan_counts.of(plan.slug);
     bool seeks_windows = keys + accounts > recounts_per_command_max / 2;
     bool seeks_limit = accounts > 0 && tables_.formats()->agreed >= split_format;
     if (!seeks_windows && !seeks_limit) return;

@@ -1,7 +1,7 @@
 #pragma once
 // The leader's work on plans, in commands so small that checks fit in between: it starts the next
 // plans that no request has started yet, recounts the users of a large plan with new windows, and
-// pays debts from a higher limit.
+// pays debts from a higher limit. It does the same for named quotas.
 
 #include "ledger/rules/command.hpp"
 #include "projections/history/history.hpp"
@@ -37,7 +37,12 @@ private:
         std::uint64_t seen_seq = 0;  // of the plan's newest event
         Scan recount{}, payment{};
     };
+    struct MeterScan {
+        std::uint64_t seen_seq = 0;  // of the newest change to any plan
+        std::size_t left = 0;        // so many of the workspace's first keys
+    };
 
+    bool settle_some(const WorkspaceEntry& workspace, Timestamp now);
     bool recount_plans(const WorkspaceEntry& workspace, Timestamp now);
     void find_change(const WorkspaceEntry& workspace, const Plan& plan, Timestamp oldest,
                      Progress& progress) const;
@@ -46,6 +51,7 @@ private:
     const Tables& tables_;
     const History& history_;
     Commit commit_;
+    std::map<std::size_t, MeterScan> meters_;                        // by workspace
     std::map<std::pair<std::size_t, std::string>, Progress> plans_;  // by workspace and slug
 };
 

@@ -181,7 +181,7 @@ Timestamp UnusedKeyFinder::last_fresh_start(const KeyState& key) {
 
 std::optional<UnusedStep> UnusedKeyFinder::due_step(const UnusedKey& key, Watch& watch) const {
     const std::optional<NoticeSubject> warned =
-        announced(history_.log(), key.key, NoticeType::unused, watch.setting_seq);
+        announced(history_.log(), {NoticeType::unused, key.key, {}}, watch.setting_seq);
     if (!warned || warned->unused_since() != key.since) return UnusedStep::first_warning;
     const Duration last_lead = lead_time(UnusedStep::last_warning, watch.period);
     if (!warned->is_last_warning()) {

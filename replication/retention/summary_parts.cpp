@@ -1,6 +1,7 @@
 #include "replication/retention/summary_parts.hpp"
 
 #include "ledger/decide/decide_retention.hpp"
+#include "ledger/values/meter_codec.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/usage/usage_index.hpp"
 #include "replication/retention/retention_plan.hpp"
@@ -14,6 +15,13 @@ namespace {
 
 // Half a part even if all are split in two, which leaves room for the key's secrets and leases.
 constexpr std::size_t days_per_row_max = 400;
+
+// A customer's balances take their room from the days, of which the next part has the rest.
+std::size_t days_beside(const MeterBalances& balances) {
+    constexpr std::size_t split_day_bytes = 80, days_min = 8;
+    const std::size_t taken = encode_fields(balances).size() / split_day_bytes;
+    return days_per_row_max - std::min(taken, days_per_row_max - days_min);
+}
 
 }  // namespace
 
@@ -90,11 +98,10 @@ bool SummaryParts::mark_moves(const KeyId& key, std::vector<DayOfUse>& days) con
 // a large, busy ledger, the search for a whole part can take longer than from one write to the
 // next.
 StatedUse SummaryParts::unstated_days(const KeyId& key, Timestamp until, std::chrono::days lateness,
-                                      NewestUses& newest) const {
+                                      std::size_t most, NewestUses& newest) const {
     for (;; newest = newest_uses()) {
-        StatedUse days =
-            history_.unstated_days(key, until, days_per_row_max,
-                                   uses_of({&key, 1}, newest.blocks, newest.begin), lateness);
+        StatedUse days = history_.unstated_days(
+            key, until, most, uses_of({&key, 1}, newest.blocks, newest.begin), lateness);
         if (use_rows_end(log_) == newest.begin) return days;
     }
 }
@@ -124,10 +131,14 @@ SummarizeUsage SummaryParts::next(const RetentionState& state, Timestamp now) co
         const KeyEntry& entry = tables_.keys()[place];
         if (!has_changed(entry, since)) continue;
         made.part.next = place + 1;
-        StatedUse row = unstated_days(entry.id, made.days_until, lateness, newest);
+        const std::size_t most = [&] {
+            const ReadGuard guard = tables_.read();
+            return days_beside(entry.use().meters);
+        }();
+        StatedUse row = unstated_days(entry.id, made.days_until, lateness, most, newest);
         row.key = entry.id;
         if (auto secrets = tables_.secret_uses().of(entry.id)) row.secrets = std::move(*secrets);
-        const bool has_more_days = row.days.size() + 2 * row.paid.size() >= days_per_row_max;
+        const bool has_more_days = row.days.size() + 2 * row.paid.size() >= most;
         if (!set_own_charges_apart(entry, row.days) || !mark_moves(entry.id, row.days))
             return {};  // which `decide` ignores
         bytes += stated_bytes(row);

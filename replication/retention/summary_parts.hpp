@@ -30,7 +30,7 @@ private:
     };
     NewestUses newest_uses() const;
     StatedUse unstated_days(const KeyId& key, Timestamp until, std::chrono::days lateness,
-                            NewestUses& newest) const;
+                            std::size_t most, NewestUses& newest) const;
     bool has_changed(const KeyEntry& entry, std::uint64_t since) const;
     bool mark_moves(const KeyId& key, std::vector<DayOfUse>& days) const;
     bool set_own_charges_apart(const KeyEntry& entry, std::vector<DayOfUse>& days) const;

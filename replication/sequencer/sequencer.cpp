@@ -434,7 +434,7 @@ asio::awaitable<Submitted> Sequencer::submit(Submission submission) {
 
 asio::awaitable<Submitted> Sequencer::submit(std::unique_ptr<const Submission> submission) {
     auto ask = [this, asked = std::move(submission)](const Reply<Submitted>& reply) mutable {
-        auto answer = [this, reply](Submitted result) { answers_.add(reply, std::move(result)); };
+        auto answer = [this, reply](Submitted&& result) { answers_.add(reply, std::move(result)); };
         Waiting waiting{std::move(asked), std::move(answer), Asker::client};
         if (const auto refused = enqueue(waiting)) reply(*refused);
     };
@@ -444,7 +444,7 @@ asio::awaitable<Submitted> Sequencer::submit(std::unique_ptr<const Submission> s
 asio::awaitable<Submitted> Sequencer::submit_checks(const CheckBatch& checks) {
     auto copy = std::make_unique<const CheckBatch>(checks);
     auto ask = [this, asked = std::move(copy)](const Reply<Submitted>& reply) mutable {
-        auto answer = [this, reply](Submitted result) { answers_.add(reply, std::move(result)); };
+        auto answer = [this, reply](Submitted&& result) { answers_.add(reply, std::move(result)); };
         Waiting waiting{nullptr, std::move(answer), Asker::client, std::move(asked)};
         if (const auto refused = enqueue(waiting)) reply(*refused);
     };

@@ -112,6 +112,8 @@ public:
     // Reads of the history and admin requests: recorded with the next flush of uses. Any thread.
     ReadBatcher& reads() { return reads_; }
 
+    // Any thread.
+    std::uint32_t ledger_format() const { return tables_.known_format(); }
     // What checks may spend here of quotas that are leased; tended with each flush of uses.
     QuotaPurses& purses() { return purses_; }
 

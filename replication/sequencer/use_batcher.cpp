@@ -66,12 +66,13 @@ Tally tally_of(const CountedUse& use) {
             .terms = use.terms};
 }
 
-void add_to_tally(Tally& row, const CountedUse& use) {
+Tally& add_to_tally(Tally& row, const CountedUse& use) {
     row.count += 1;
     row.spent += use.spends ? 1 : 0;
     row.cost += use.cost;
     row.first = std::min(row.first, use.time);
     row.last = std::max(row.last, use.time);
+    return row;
 }
 
 // What one thread has counted.
@@ -89,11 +90,11 @@ struct Counted : Tallies {
         return range;
     }
 
-    void add_row(const CountedUse& use, std::string_view scope, std::string_view resource) {
+    Tally& add_row(const CountedUse& use, std::string_view scope, std::string_view resource) {
         Tally tally = tally_of(use);
         tally.scope = keep(scope, rows.empty() ? TextRange{} : rows.back().scope);
         tally.resource = keep(resource, rows.empty() ? TextRange{} : rows.back().resource);
-        rows.push_back(tally);
+        return rows.emplace_back(tally);
     }
 
     // Only a key that has many rows itself loses detail when the thread has too many.
@@ -102,7 +103,7 @@ struct Counted : Tallies {
         return further.size() < (has_many ? use_rows_per_thread_max : further_rows_max);
     }
 
-    void fold(const CountedUse& use, std::string_view scope, std::string_view resource) {
+    Tally& fold(const CountedUse& use, std::string_view scope, std::string_view resource) {
         RowsOfKey& key = keys[use.key];
         if (key.count == 0) {
             key = {.first = static_cast<std::uint32_t>(rows.size()), .count = 1};
@@ -125,7 +126,24 @@ struct Counted : Tallies {
         const auto [place, is_new] = further.try_emplace(wanted, rows.size());
         if (!is_new) return add_to_tally(rows[place->second], use);
         key.count += 1;
-        add_row(use, scope, resource);
+        return add_row(use, scope, resource);
+    }
+
+    // The names are part of the terms, so that no fold joins checks that differ in them.
+    [[gnu::noinline]] void fold_metered(CountedUse use, std::string_view resource) {
+        const RowMeters& own = *use.meters;
+        const std::hash<std::string> hash;
+        std::uint64_t names = own.exceeded.empty() ? 0 : ~hash(own.exceeded);
+        for (const MeterUse& one : own.uses) names = names * 31 + hash(one.meter);
+        use.terms ^= names & ~(overdrawn_terms | derived_terms);
+        Tally& tally = fold(use, use.scope, resource);
+        if (tally.uses > 0 || tally.names_limit)
+            return add_meter_uses(std::span(uses).subspan(tally.first_use, tally.uses), own.uses);
+        tally.first_use = static_cast<std::uint32_t>(uses.size());
+        tally.uses = static_cast<std::uint16_t>(own.uses.size());
+        tally.names_limit = !own.exceeded.empty();
+        for (const MeterUse& one : own.uses) uses.push_back(one);
+        if (tally.names_limit) uses.push_back({own.exceeded});
     }
 
     // Keeps its memory while the load lasts, because growing it again would hold up checks.
@@ -142,6 +160,7 @@ struct Counted : Tallies {
         keys.clear();
         further.clear();
         texts.clear();
+        uses.clear();
         each.clear();
     }
 };
@@ -167,6 +186,9 @@ struct UseBatcher::Shard {
             UseRow& row = now.each.emplace_back();
             fill(row, tally_of(use), use.scope, resource);
             if (use.address) row.address = to_text(*use.address);
+            if (use.meters) row.meters.edit() = *use.meters;
+        } else if (use.meters) {
+            now.fold_metered(use, resource);
         } else {
             now.fold(use, use.scope, resource);
         }
@@ -185,12 +207,15 @@ void UseBatcher::count(std::size_t thread, const CountedUse& use) {
     shard.count(use, detail_);
 }
 
-Payment UseBatcher::count_if_paid(std::size_t thread, const CountedUse& use,
-                                  std::span<Payer> payers, const BalanceWatch* watch) {
+Payment UseBatcher::count_if_paid(std::size_t thread, CountedUse use, std::span<Payer> payers,
+                                  const BalanceWatch* watch) {
     Shard& shard = *shards_[thread];
     const std::scoped_lock lock(shard);
-    const Payment payment = overdrafts_.pay(payers, use.cost, use.time, watch);
-    if (payment.kind == Payment::Kind::paid) shard.count(use, detail_);
+    const Payment payment = overdrafts_.pay(payers, use.time, watch);
+    if (payment.kind != Payment::Kind::paid) return payment;
+    use.terms = overdraft_terms(payers, use.terms);
+    if (use.is_leased) use.terms &= ~overdrawn_terms;
+    shard.count(use, detail_);
     return payment;
 }
 

@@ -30,9 +30,11 @@ struct CountedUse {
     std::uint64_t cost = 0;  // 0 unless it spends
     Timestamp time{};
     // Checks with the same value are charged alike: the seq of the newest change of the key, its
-    // account or their plan, or else what overdraft_terms() makes of that. A mark
-    // for derived tokens is added, which keeps their rows apart at no cost to other checks.
+    // account or their plan, into which the batcher mixes windows and meters. A mark for derived
+    // tokens is added, which keeps their rows apart at no cost to other checks.
     std::uint64_t terms = 0;
+    const RowMeters* meters = nullptr;  // of this one check; null if it has none
+    bool is_leased = false;  // a lease has paid its cost, so its row must not be overdrawn
 };
 
 // `count` on the thread that its number names, and on no other; `take` on the ledger thread. A
@@ -48,7 +50,7 @@ public:
     void count(std::size_t thread, const CountedUse& use);
     // Counts the check only if the overdrafts pay for it. Each `take` seals them, and whoever takes
     // settles them.
-    Payment count_if_paid(std::size_t thread, const CountedUse& use, std::span<Payer> payers,
+    Payment count_if_paid(std::size_t thread, CountedUse use, std::span<Payer> payers,
                           const BalanceWatch* watch);
     Overdrafts& overdrafts() { return overdrafts_; }
 

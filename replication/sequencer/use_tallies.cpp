@@ -24,6 +24,7 @@ void add(UseRow& row, const UseRow& more) {
     row.cost += more.cost;
     row.first = std::min(row.first, more.first);
     row.last = std::max(row.last, more.last);
+    if (more.meters) add_meter_uses(row.meters.edit().uses, more.meters->uses);
 }
 
 // All but the counts: rows that differ in nothing else are one.
@@ -104,22 +105,31 @@ struct TallyRef {
     void append_to(std::vector<UseRow>& out) const {
         fill(out.emplace_back(), *tally, counted->text(tally->scope),
              counted->text(tally->resource));
+        if (tally->uses == 0 && !tally->names_limit) return;
+        const auto uses = std::span(counted->uses).subspan(tally->first_use);
+        RowMeters& meters = out.back().meters.edit();
+        for (const MeterUse& use : uses.first(tally->uses)) meters.uses.push_back(use);
+        if (tally->names_limit) meters.exceeded = uses[tally->uses].meter;
     }
 };
 
-// The tallies of one key. A row is charged to one window and one account, so those of different
-// terms stay apart.
+// The tallies of one key. A row is charged to one window, one account and one set of meters, so
+// those of different terms stay apart. The oldest come first.
 void append_by_terms(std::vector<UseRow>& out, std::span<TallyRef> refs, std::vector<UseRow>& rows,
                      std::vector<UseRow*>& merged) {
-    const auto first_of = [](const TallyRef& ref) { return ref.tally->first; };
-    while (!refs.empty()) {
-        const auto terms = std::ranges::min(refs, {}, first_of).tally->terms;
-        const auto later = std::partition(refs.begin(), refs.end(), [&](const TallyRef& ref) {
-            return ref.tally->terms == terms;
-        });
-        for (const TallyRef& ref : std::span(refs.begin(), later)) ref.append_to(rows);
+    std::ranges::sort(
+        refs, {}, [](const TallyRef& ref) { return std::tie(ref.tally->terms, ref.tally->first); });
+    thread_local std::vector<std::span<TallyRef>> groups;
+    groups.clear();
+    for (std::size_t begin = 0, end = 1; begin < refs.size(); ++end) {
+        if (end < refs.size() && refs[end].tally->terms == refs[begin].tally->terms) continue;
+        groups.push_back(refs.subspan(begin, end - begin));
+        begin = end;
+    }
+    std::ranges::sort(groups, {}, [](auto group) { return group.front().tally->first; });
+    for (const std::span<TallyRef> group : groups) {
+        for (const TallyRef& ref : group) ref.append_to(rows);
         append_by_slot(out, rows, merged);
-        refs = {later, refs.end()};
     }
 }
 
@@ -163,6 +173,13 @@ void fill(UseRow& row, const Tally& tally, std::string_view scope, std::string_v
     row.last = tally.last;
     row.overdrawn = (tally.terms & overdrawn_terms) != 0;
     row.derived = (tally.terms & derived_terms) != 0;
+}
+
+void add_meter_uses(std::span<MeterUse> sums, std::span<const MeterUse> more) {
+    for (std::size_t i = 0; i < std::min(sums.size(), more.size()); ++i) {
+        sums[i].units += more[i].units;
+        sums[i].places += more[i].places;
+    }
 }
 
 std::vector<UseRow> rows_of(std::span<const Tallies* const> threads, const RowSink& early) {

@@ -15,7 +15,7 @@
 
 namespace keyledger { inline namespace replication {
 
-inline constexpr std::size_t use_rows_per_key_max = 16;  // for each slot in a flush
+inline constexpr std::size_t use_rows_per_key_max = 16;  // for each slot and terms in a flush
 // The scope of rows that were too many.
 inline constexpr std::string_view other_scope = "other";
 
@@ -42,12 +42,17 @@ struct Tally {
     Timestamp first, last;
     TextRange scope, resource;
     std::uint64_t terms = 0;  // as in CountedUse
+    // Its meters in Tallies::uses. If a named limit has denied it, a further use has that name.
+    std::uint32_t first_use = 0;
+    std::uint16_t uses = 0;
+    bool names_limit = false;
 };
 
 // Those of one thread.
 struct Tallies {
     std::vector<Tally> rows;
     std::string texts;
+    std::vector<MeterUse> uses;
 
     std::string_view text(TextRange range) const {
         return {texts.data() + range.begin, range.size};
@@ -55,6 +60,9 @@ struct Tallies {
 };
 
 void fill(UseRow& row, const Tally& tally, std::string_view scope, std::string_view resource);
+
+// Both have the same meters.
+void add_meter_uses(std::span<MeterUse> sums, std::span<const MeterUse> more);
 
 using RowSink = std::function<void(std::span<const UseRow>)>;
 

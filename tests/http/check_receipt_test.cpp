@@ -42,7 +42,9 @@ TEST_CASE("a receipt opens for its own caller only") {
     const Sealed one;
     CHECK(ReceiptKey::open(one.text, one.caller, one.keys, noon) == one.receipt);
     CHECK_FALSE(ReceiptKey::open(one.text, key_id(8), one.keys, noon));
-    const CheckReceipt keyed{noon, key_id(1), cost_max, KeyedCheck{digest_of(4), UINT64_MAX}};
+    CheckReceipt keyed{noon, key_id(1), cost_max, KeyedCheck{digest_of(4), UINT64_MAX}};
+    keyed.meters.assign(meters_of_check_max, {std::string(meter_name_bytes_max, 'm'), cost_max});
+    keyed.is_further = true;
     CHECK(ReceiptKey::open(one.key.seal(keyed, one.caller), one.caller, one.keys, noon) == keyed);
 }
 

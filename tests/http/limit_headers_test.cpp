@@ -22,16 +22,17 @@ struct Case {
 
     Check check(KeyState& state) const {
         state.settings.quota = quota;
+        state.settings.rate_limit = rate;
         static const CheckRequest asked{};
         Check made(asked);
         made.outcome = outcome;
         made.state = &state;
         made.terms = KeyTerms(state);
         made.now = morning;
-        if (rate) made.rate = &*rate;
-        made.rate_remaining = rate_left;
+        made.list_limits();
+        if (rate) made.limits.front().place.left = rate_left;
         if (!quota) return made;
-        made.quota_remaining = quota_left;
+        made.limits.back().standing = QuotaStanding{.balance = quota_left};
         if (is_refilled) return made;
         made.use.quota_spent = quota->limit;
         if (quota->window) made.use.quota_window = window_index(morning, *quota->window);

@@ -162,8 +162,8 @@ TEST_CASE("an answer comes back as it was given") {
     PassedVerdict verdict;
     verdict.seq = 42;
     verdict.use.outcome = Outcome::quota_exceeded;
-    verdict.use.quota_remaining = 3;
-    verdict.use.account_remaining = -5;
+    verdict.use.add_remaining(Limit::quota, 3);
+    verdict.use.add_remaining(Limit::account_quota, -5);
     verdict.use.exceeded = Limit::account_quota;
     verdict.replayed = true;
     const std::optional<PassedAnswer> said = decode_answer(encode_answer(verdict));

@@ -210,6 +210,15 @@ TEST_CASE("thousands of changes of plan fit into one event, and lose no unit", "
     CHECK(of_lines.contains(further_plans) == (plans > 4));
     CHECK(!of_lines.contains(""));
 
+    const Timestamp later = first_of(1) + 1h;
+    for (int meter = 0; meter < 300; ++meter)
+        book_meter(book, {longest(meter).substr(0, meter_name_bytes_max), longest(0), {5, 1, 2}},
+                   later, later);
+    BookedUnits metered;
+    for (const MeterLine& line : book.open.at(0).sums.meter_lines) add_booked(metered, line.used);
+    CHECK(metered == BookedUnits{1500, 300, 600});
+    CHECK(book.open.at(0).sums.meter_lines.size() > meters_max);
+
     BookShelf shelf;
     shelf.add({0, book}, 1);
     StatementsPosted ended{.as_of = 2}, saved{.as_of = 2};
@@ -265,12 +274,13 @@ TEST_CASE("snapshots keep a key's second rate count from format 6", "[books]") {
     live.commit({asked(SetCustomer{.workspace = "w0", .owner = "ada"})});
     if (is_kept) live.commit({asked(RaiseFormat{split_format})});
     const KeyEntry& key = live.tables.keys()[0];
-    REQUIRE(key.burst().take({5, 1min}, live.clock.now()));
+    REQUIRE(key.rate_cell(burst_counter).take({5, 1min}, live.clock.now()));
     SnapshotWriter writer(live.tables);
     while (const std::optional<Row> row = writer.next()) REQUIRE(live.log.put({*row}).has_value());
     Tables loaded;
     REQUIRE(load_newest_snapshot(live.log, loaded) == live.tables.next_seq());
-    CHECK(loaded.keys()[0].burst_bits() == (is_kept ? key.burst().bits() : 0));
+    CHECK(loaded.keys()[0].rate_cell(burst_counter).bits() ==
+          (is_kept ? key.rate_cell(burst_counter).bits() : 0));
 }
 
 }  // namespace keyledger::books_test

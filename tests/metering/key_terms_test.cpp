@@ -120,7 +120,7 @@ TEST_CASE("a key has a second rate window only if it could exceed its plan's") {
         KeyState key;
         key.plan.key_rate_limit = RateLimit{5, 1min};
         key.settings.rate_limit = own;
-        return KeyTerms(key, document("acme")).burst != nullptr;
+        return KeyTerms(key, document("acme")).rate(Limit::rate, true) != nullptr;
     };
     CHECK(has_burst({1000, 24h}));
     CHECK_FALSE(has_burst({5, 24h}));

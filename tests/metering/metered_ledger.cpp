@@ -1,6 +1,7 @@
 #include "tests/metering/metered_ledger.hpp"
 
 #include "ledger/log/memory_log.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "projections/export/statement_json.hpp"
 #include "projections/replay/replay.hpp"
 #include "projections/statements/statement_search.hpp"
@@ -29,6 +30,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr const char* shop_slug = "acme";
+constexpr const char* emails = "emails";
 constexpr OwnRun leaders_run{7, 1};
 
 void insist(bool holds, const std::string& otherwise) {
@@ -49,9 +51,48 @@ std::optional<QuotaLimit> quota_from(const std::optional<Allowance>& allowance) 
     return quota;
 }
 
+PlanTerms terms_from(const Step& step) {
+    PlanTerms terms{.quota = quota_from(step.quota)};
+    for (const auto& [name, quota] : step.named_quotas) {
+        terms.named_limits.push_back({.name = name,
+                                      .kind = LimitKind::quota,
+                                      .meter = emails,
+                                      .allowance = *quota_from(quota),
+                                      .overage = static_cast<std::uint64_t>(quota.overage)});
+    }
+    return terms;
+}
+
+void count_as_emails(Command& command) {
+    const auto move_cost = [](auto* one) {
+        if (one) one->meters = {{emails, std::exchange(one->cost, 0)}};
+    };
+    move_cost(std::get_if<UseKey>(&command));
+    move_cost(std::get_if<ChargeKey>(&command));
+    move_cost(std::get_if<RefundKey>(&command));
+    if (auto* credit = std::get_if<CreditKey>(&command)) credit->meter = emails;
+    if (auto* report = std::get_if<RecordUses>(&command)) {
+        UseRow& row = report->rows.front();
+        row.meters.edit().uses = {{emails, static_cast<std::int64_t>(std::exchange(row.cost, 0))}};
+    }
+}
+
+void note_named_quotas(Facts& facts, const std::string& name, const KeyState& customer,
+                       const KeyUse& use, Time now) {
+    if (const MeterBalance* balance = use.meters.find(emails))
+        note(facts, name + "credits", static_cast<std::int64_t>(balance->credits));
+    for (const NamedLimit& limit : customer.named_limits()) {
+        const QuotaStanding standing = standing_of(limit, use, now);
+        insist(standing.is_known, "a named quota still awaits its recount");
+        note(facts, name + limit.name + ".used", static_cast<std::int64_t>(standing.used));
+        note(facts, name + limit.name + ".room", standing.room(limit));
+    }
+}
+
 WorkspaceDocument shop_document(bool is_dev_free) {
     WorkspaceDocument shop = document(shop_slug);
     shop.environments.push_back({"dev", "dev", {}, is_dev_free});
+    shop.meters = {{emails}};
     return shop;
 }
 
@@ -66,10 +107,11 @@ void flatten(Facts& facts, const std::string& name, const boost::json::value& va
             flatten(facts, name + '.' + std::string(member.key()), member.value());
     } else if (!value.is_array()) {
         insist(facts.emplace(name, scalar_text(value)).second, name + " appears twice");
-    } else if (name.ends_with(".lines")) {
+    } else if (name.ends_with(".lines") || name.ends_with(".meterLines")) {
+        const char* subject = name.ends_with(".lines") ? "environment" : "meter";
         for (const auto& line : value.get_array()) {
             const std::string prefix = name + '.' + scalar_text(line.at("plan")) + '.' +
-                                       scalar_text(line.at("environment")) +
+                                       scalar_text(line.at(subject)) +
                                        (line.at("adjustment").as_bool() ? ".adjustment." : ".");
             for (const char* part : {"cost", "fromPlan", "fromCredits", "overage"})
                 flatten(facts, prefix + part, line.at(part));
@@ -160,6 +202,7 @@ public:
                             : QuotaBalance{.credits = entry.use().credits};
             note(facts, name + "remaining", balance.remaining);
             note(facts, name + "credits", balance.credits);
+            note_named_quotas(facts, name + "named.", key, entry.use(), clock_.now());
             if (const auto due = key.settings.next_plan_at)
                 facts[name + "nextPlanAt"] = spelled(*due);
             if (key.is_customer()) note_statements(facts, name, key.id, with_past);
@@ -240,6 +283,7 @@ private:
     Facts answer(const Step& step) {
         if (step.act == Act::take_back && !step.time) return {};
         Command command = command_of(step);
+        if (step.is_metered) count_as_emails(command);
         // The ledger dates these a millisecond ahead.
         if (step.act == Act::move || std::holds_alternative<SetCustomer>(command))
             clock_.advance(-1ms);
@@ -252,7 +296,10 @@ private:
         if (step.act != Act::refund && step.act != Act::take_back) return facts;
         const auto& events = process_->builder.events();
         const Event& first = events.at(receipt->first_seq - log_.next_seq()).event;
-        note(facts, "refunded", std::get<KeysUsed>(first.body).rows.front().refunded);
+        const UseRow& row = std::get<KeysUsed>(first.body).rows.front();
+        std::int64_t refunded = row.refunded;
+        for (const MeterUse& use : row.meters->uses) refunded -= use.units;
+        note(facts, "refunded", refunded);
         return facts;
     }
 
@@ -276,7 +323,7 @@ private:
             case Act::suspend:
                 return units != 0 ? Command(SuspendKey{id}) : ResumeKey{id};
             case Act::edit_plan:
-                return ChangePlan{shop_slug, step.plan, PlanTerms{.quota = quota_from(step.quota)},
+                return ChangePlan{shop_slug, step.plan, terms_from(step),
                                   shop.plans.find(step.plan)->revision};
             case Act::make_dev_free:
                 return ChangeWorkspace{shop_document(units != 0), shop.revision};
@@ -318,7 +365,10 @@ private:
             set(Setting::billing_anchor).billing_anchor =
                 step.time ? spelled(*step.time).substr(0, billing_anchor_bytes) : "";
         }
-        if (act == Act::set_limit) {
+        if (act == Act::set_limit && step.is_metered) {
+            const MeterAmount cap{emails, static_cast<std::uint64_t>(step.units)};
+            set(Setting::overage_caps).overage_caps = {cap};
+        } else if (act == Act::set_limit) {
             QuotaOverride& own = set(Setting::quota_override).quota_override.emplace();
             own.set(QuotaPart::limit);
             own.values.limit = static_cast<std::uint64_t>(step.units);

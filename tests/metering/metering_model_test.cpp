@@ -1,3 +1,4 @@
+#include "tests/metering/meter_model.hpp"
 #include "tests/metering/metered_ledger.hpp"
 #include "tests/metering/unit_model.hpp"
 #include "tests/support/randomness.hpp"
@@ -6,6 +7,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <type_traits>
 #include <utility>
 
 namespace keyledger::metering {
@@ -48,9 +50,9 @@ void end_batches(Steps& steps) {
     }
 }
 
-Comparison compared(Steps steps, bool after_each_batch) {
+template <class Model>
+Comparison compared_with(Model model, Steps steps, bool after_each_batch) {
     end_batches(steps);
-    UnitModel model;
     MeteredLedger ledger;
     Comparison result;
     try {
@@ -63,12 +65,20 @@ Comparison compared(Steps steps, bool after_each_batch) {
             if (!is_last && (!after_each_batch || steps[result.steps].joins_batch)) continue;
             const bool with_past = is_last || step.act >= Act::post;
             result.facts = ledger.facts(with_past);
+            if constexpr (std::is_same_v<Model, MeterModel>)
+                std::erase_if(result.facts, [&](auto& fact) { return !model.knows(fact.first); });
             result.difference += differences(model.facts(with_past), result.facts);
         }
     } catch (const std::exception& error) {
         result.difference = error.what();
     }
     return result;
+}
+
+Comparison compared(const Steps& steps, bool after_each_batch) {
+    if (std::ranges::any_of(steps, &Step::is_metered))
+        return compared_with(MeterModel(), steps, after_each_batch);
+    return compared_with(UnitModel(), steps, after_each_batch);
 }
 
 std::string shrunk_trace(Steps steps, Comparison failure) {
@@ -144,17 +154,25 @@ Story with_credits(std::int64_t limit, Every every) {
     return Story().plan("pro", limit, every).choose("pro").then(Act::credit, ann, 500);
 }
 
-}  // namespace
-
-TEST_CASE("verdicts, balances and statements are those of a plain list of units", "[model]") {
+void compare_histories(Steps (*draw)(std::uint64_t seed, std::size_t count)) {
     const std::uint64_t first = test_seed();
     for (std::uint64_t seed = first; seed < first + budget(30U, 600U); ++seed) {
-        const Steps steps = random_steps(seed, 200);
+        const Steps steps = draw(seed, 200);
         const Comparison result = compared(steps, true);
         if (!result.difference.empty())
             FAIL("KEYLEDGER_TEST_SEED=" << seed << '\n' << shrunk_trace(steps, result));
         CHECK(result.steps == steps.size());
     }
+}
+
+}  // namespace
+
+TEST_CASE("verdicts, balances and statements are those of a plain list of units", "[model]") {
+    compare_histories(random_steps);
+}
+
+TEST_CASE("a meter's quotas and statements are those of a plain list of units", "[meter-model]") {
+    compare_histories(random_metered_steps);
 }
 
 TEST_CASE("a statement sets prepaid units apart", "[figures]") {

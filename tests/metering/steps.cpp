@@ -57,7 +57,41 @@ public:
         return all;
     }
 
+    // Retention keeps only days in UTC, so histories with it have no other boundaries.
+    Steps metered_steps(std::size_t count) {
+        const bool prunes = one_in(3);
+        for (const Act act : {Act::move, Act::set_quota, Act::set_expiry, Act::suspend,
+                              prunes ? Act::set_billing_day : Act::prune})
+            std::erase(acts_, act);
+        has_second_key_ = false;
+        is_metered_ = true;
+        Steps all = steps(count);
+        Time changed_at = opening;
+        Act last = Act::post;
+        for (Step& step : all) {
+            step.is_metered = true;
+            // The background pays overage after the batch of a plan's edit.
+            if (std::exchange(last, step.act) == Act::edit_plan) step.joins_batch = false;
+            if (step.act >= Act::set_plan && step.act != Act::post) changed_at = step.at;
+            // A balance remembers one window before the current one, under the present terms.
+            if (step.act == Act::report)
+                step.time = std::max({*step.time, step.at - 5h, changed_at + 1ms});
+            if (const auto main = std::exchange(step.quota, {})) name_quotas(step, *main, prunes);
+        }
+        return all;
+    }
+
 private:
+    void name_quotas(Step& step, Allowance main, bool has_utc_days) {
+        Calendar& calendar = main.calendar;
+        if (has_utc_days) calendar.zone = "UTC";
+        if (has_utc_days && calendar.every == Every::hours) calendar.number = 48;
+        if (calendar.every != Every::hours && calendar.every != Every::day && one_in(2))
+            step.named_quotas["daily"] = {5 + below(30), {Every::day, calendar.zone}};
+        main.overage = any(std::array{0, 10, 50});
+        step.named_quotas["main"] = main;
+    }
+
     std::int64_t below(std::int64_t end) { return static_cast<std::int64_t>(engine_() >> 1) % end; }
     bool one_in(int count) { return below(count) == 0; }
     milliseconds up_to(milliseconds most) { return 2ms + milliseconds(below(most.count())); }
@@ -66,7 +100,10 @@ private:
         return list.at(engine_() % list.size());
     }
 
-    Who payer() { return one_in(4) ? any(parties).who : favourite_; }
+    Who payer() {
+        if (is_metered_) return ann;
+        return one_in(4) ? any(parties).who : favourite_;
+    }
     Who key_of(Who who) {
         if (who == ann && has_second_key_ && one_in(3)) return bob_live;
         if (who == ann) return any(std::array{ann_live, ann_live, ann_test, ann_test, ann_dev});
@@ -165,7 +202,7 @@ private:
     std::mt19937_64 engine_;
     bool has_second_key_;  // in one environment of a customer
     Time now_ = opening;
-    bool has_overdrafts_ = false;
+    bool has_overdrafts_ = false, is_metered_ = false;
     int days_max_ = 0;
     Who favourite_ = ann;
     std::vector<Act> acts_;
@@ -182,13 +219,16 @@ std::string spelled(const Step& step) {
     if (step.act < Act::edit_plan) add(parties.at(step.who).name);
     if (step.units != 0) add(std::to_string(step.units));
     if (!step.plan.empty()) add(step.plan);
-    if (step.quota) {
-        const auto& [every, zone, number] = step.quota->calendar;
-        add(std::to_string(step.quota->limit) + '/' + windows.at(static_cast<std::size_t>(every)));
+    const auto add_quota = [&](const Allowance& quota) {
+        const auto& [every, zone, number] = quota.calendar;
+        add(std::to_string(quota.limit) + '/' + windows.at(static_cast<std::size_t>(every)));
         if (number != 1) text += '@' + std::to_string(number);
         if (zone != "UTC") add(zone);
-        if (!step.quota->has_overdraft) add("exact");
-    }
+        if (!quota.has_overdraft) add("exact");
+        if (quota.overage > 0) add('+' + std::to_string(quota.overage));
+    };
+    if (step.quota) add_quota(*step.quota);
+    for (const auto& [name, quota] : step.named_quotas) add_quota(quota);
     if (step.account) add(parties.at(*step.account).name);
     if (step.time) add(spelled(*step.time));
     return text;
@@ -196,6 +236,10 @@ std::string spelled(const Step& step) {
 
 Steps random_steps(std::uint64_t seed, std::size_t count) {
     return StepDrawer(seed).steps(count);
+}
+
+Steps random_metered_steps(std::uint64_t seed, std::size_t count) {
+    return StepDrawer(seed).metered_steps(count);
 }
 
 }  // namespace keyledger::metering

@@ -49,6 +49,7 @@ struct Allowance {
     std::int64_t limit = 0;
     Calendar calendar{};
     bool has_overdraft = false;
+    std::int64_t overage = 0;  // of a named quota
     friend bool operator==(const Allowance&, const Allowance&) = default;
 };
 
@@ -85,11 +86,16 @@ struct Step {
     Time at{};
     bool joins_batch = false;  // that of the step before it
     bool is_overdrawn = false;
+    // Its units are emails, a plan gets `named_quotas` on them, and `set_limit` sets the cap.
+    bool is_metered = false;
+    std::map<std::string, Allowance> named_quotas{};  // "main" has the longest window
 };
 using Steps = std::vector<Step>;
 
 std::string spelled(const Step& step);
 Steps random_steps(std::uint64_t seed, std::size_t count);
+// All of them concern `ann`, and her meter `emails`.
+Steps random_metered_steps(std::uint64_t seed, std::size_t count);
 
 // What can be observed, by name. A missing fact is 0.
 using Facts = std::map<std::string, std::string>;

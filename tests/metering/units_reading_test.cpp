@@ -165,6 +165,26 @@ TEST_CASE("a busy customer's sum is exact for any start and any end of the log",
     }
 }
 
+TEST_CASE("a customer's checks count without a quota, also before format 6", "[sum]") {
+    Shop shop(5);
+    shop.choose("monthly");
+    std::vector<Timestamp> times;
+    for (std::uint32_t i = 0; i < 24; ++i) {
+        if (i == 11) shop.commit(RaiseFormat{split_format});
+        if (i == 18) REQUIRE(write_use_rows(shop.log, shop.tables.use_tail()).has_value());
+        shop.clock.advance(i % 4 * i % 5 * 7h);
+        times.push_back(shop.clock.now());
+        shop.commit(check_of(1 + i % 2, i % 3));
+        if (i % 5 == 0) shop.commit(ChargeKey{key_id(1), 9});
+        if (i % 7 == 0) shop.commit(RefundKey{shop.ann(), 4});
+    }
+    UnitsQuestion question{.key = shop.ann(), .asked = UnitsAsked::count, .meter = "checks"};
+    for (std::size_t first = 0; first < times.size(); ++first) {
+        question.since = times[first];
+        CHECK(find_units(shop.log, shop.tables, question) == times.size() - first);
+    }
+}
+
 TEST_CASE("a recount finds what credits paid in rows without a split", "[sum]") {
     const bool moves_format = GENERATE(false, true);
     Shop shop(5);

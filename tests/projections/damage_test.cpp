@@ -67,7 +67,7 @@ void look_at_all(Tables& tables) {
     for (const KeyEntry& entry : tables.keys()) {
         const KeyState state = entry.state();
         const auto& document = entry.workspace.state.load()->document;
-        if (const RateLimit* rate = KeyTerms(state, document).rate) {
+        if (const RateLimit* rate = KeyTerms(state, document).rate()) {
             static_cast<void>(entry.rate.remaining(*rate, now));
             static_cast<void>(to_rfc3339(window_end(now, rate->window)));
         }

@@ -164,7 +164,9 @@ TEST_CASE("each setting that changed is shown under its own name") {
         {Setting::closed_at, R"({"closedAt":null})"},
         {Setting::quota_override, R"({"quotaOverride":null})"},
         {Setting::next_plan, R"({"nextPlan":null})"},
-        {Setting::next_plan_at, R"({"nextPlanAt":null})"}};
+        {Setting::next_plan_at, R"({"nextPlanAt":null})"},
+        {Setting::named_limits, R"({"namedLimits":null})"},
+        {Setting::overage_caps, R"({"overageCaps":null})"}};
     REQUIRE(members.size() == settings_count);
     for (const auto& [setting, after] : members) {
         const KeyChanged changed{.key = key,

@@ -81,10 +81,10 @@ TEST_CASE("rows hold the newest notice of each type about each key") {
     ledger.add(new_key(1));
     ledger.add(RaiseNotices{{{NoticeType::quota_reached, key_id(1), {noon, 80, 5}},
                              {NoticeType::quota_reached, key_id(1), {noon, 100, 5}}}});
-    CHECK((announced(ledger.log, key_id(1), NoticeType::quota_reached) ==
+    CHECK((announced(ledger.log, {NoticeType::quota_reached, key_id(1), {}}) ==
            NoticeSubject{noon, 100, 5}));
-    CHECK_FALSE(announced(ledger.log, key_id(1), NoticeType::expiring));
-    CHECK_FALSE(announced(ledger.log, key_id(2), NoticeType::quota_reached));
+    CHECK_FALSE(announced(ledger.log, {NoticeType::expiring, key_id(1), {}}));
+    CHECK_FALSE(announced(ledger.log, {NoticeType::quota_reached, key_id(2), {}}));
 }
 
 TEST_CASE("a notice has no name, owner or token, and the same bytes whatever happens later") {

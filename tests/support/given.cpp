@@ -122,17 +122,18 @@ std::optional<PastChanges> ModelView::changes_since(const KeyId& id, LedgerMomen
     return found;
 }
 
-bool ModelView::rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const {
+std::uint32_t ModelView::rate_taken(const RateId& id, const RateLimit& limit, Timestamp now) const {
     const auto found = taken.find(id);
     const bool counting =
         found != taken.end() && found->second.first == window_index(now, limit.window);
-    return (counting ? found->second.second : 0) < limit.limit;
+    return counting ? std::min(found->second.second, limit.limit) : 0;
 }
 
-bool ModelView::take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
-    if (!rate_open(id, limit, now)) return false;
+bool ModelView::take_rate(const RateId& id, const RateLimit& limit, Timestamp now,
+                          std::uint32_t weight) {
+    if (rate_taken(id, limit, now) + weight > limit.limit) return false;
     auto& [window, count] = taken[id];
-    count = window == window_index(now, limit.window) ? count + 1 : 1;
+    count = window == window_index(now, limit.window) ? count + weight : weight;
     window = window_index(now, limit.window);
     return true;
 }

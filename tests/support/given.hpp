@@ -41,8 +41,10 @@ public:
     const DecisionHistory& history() const override { return *this; }
     std::string_view workspace_of_key(const KeyId& id) const override;
     const QuotaLeases& quota_leases(const KeyId& id) const override;
-    bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
-    bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
+    std::uint32_t rate_taken(const RateId& id, const RateLimit& limit,
+                             Timestamp now) const override;
+    bool take_rate(const RateId& id, const RateLimit& limit, Timestamp now,
+                   std::uint32_t weight) override;
     std::optional<Timestamp> end_in_calendar(const QuotaLimit& quota,
                                              Timestamp now) const override {
         return calendar(quota.unit, quota.time_zone, now, quota.anchor);
@@ -58,8 +60,8 @@ public:
     std::map<KeyId, QuotaLeases> leases;
     BookMarks marks;
     std::uint64_t seq = 0;
-    // By key: the window that was taken from last, and how many places.
-    std::map<KeyId, std::pair<std::int64_t, std::uint32_t>> taken;
+    // The window that was taken from last, and how many places.
+    std::map<RateId, std::pair<std::int64_t, std::uint32_t>> taken;
     // Tests replace it to stand in for other time zone data.
     std::function<decltype(calendar_end)> calendar = calendar_end;
 

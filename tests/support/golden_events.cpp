@@ -380,6 +380,59 @@ StatementsPosted statements_with_moved_refund() {
     return posted;
 }
 
+WorkspaceDocument metered_document() {
+    WorkspaceDocument document = document_with_free_tests();
+    document.meters = {{"emails", {}}, {"search", {"search:read"}}};
+    document.portal.emplace().statements = false;
+    return document;
+}
+
+PlanSet metered_plan() {
+    PlanSet set{"pro", 5, PlanAction::changed, {"Pro"}, {"Pro"}};
+    const QuotaLimit monthly{50'000, {}, false, CalendarUnit::month, "UTC", 17, 500};
+    set.after.named_limits = {
+        {"burst", LimitKind::rate, "checks", {5, Duration(1000)}, true, {"search"}},
+        {"monthly", LimitKind::quota, "emails", monthly, false, {}, unlimited_overage}};
+    set.before.scopes.emplace();
+    set.after.scopes.emplace().emplace_back("basic:*");
+    return set;
+}
+
+KeyChanged capped_customer() {
+    KeyChanged changed;
+    changed.key = {uuid(0x11)};
+    changed.changed = named_limit_settings;
+    changed.after.named_limits = {
+        {static_cast<std::uint16_t>(LimitPart::overage), {.name = "monthly", .overage = 900}}};
+    changed.after.overage_caps = {{"emails", 300}};
+    return changed;
+}
+
+MeterBalance email_balance() {
+    const MeterCount count{77, 1'796'083'200'000, 90, 8, 7, 1'793'491'200'000, 6, false, true};
+    return {"emails", 40, {count}};
+}
+
+KeysUsed metered_refund() {
+    KeysUsed refund = split_refund();
+    const MeterUse use{"emails", -9, 1, -2, -3, at("2026-11-15T00:00:00Z")};
+    refund.rows.front().meters.edit() = {{use}, {email_balance()}, "daily", 4};
+    return refund;
+}
+
+UsageSummarized metered_summary() {
+    UsageSummarized summary = split_summary();
+    summary.rows.front().use.meters = MeterBalances(std::vector{email_balance()});
+    return summary;
+}
+
+StatementsPosted metered_statements() {
+    StatementsPosted posted = split_statements();
+    StatementSums& sums = posted.statements.front().statement.sums;
+    sums.meter_lines = {{"emails", "pro", {90, 8, 7}, {-9, -2, -3}}};
+    return posted;
+}
+
 constexpr std::uint64_t golden_edge = 7801255862106112;
 
 EdgeGroupSet group_set() {
@@ -607,6 +660,14 @@ std::vector<Event> golden_events() {
         full(KeyCredited{.key = key, .units = 50, .spent = 30}),
         full(moved_refund()),
         full(statements_with_moved_refund()),
+        full(WorkspaceCreated{metered_document()}),
+        full(metered_plan()),
+        full(capped_customer()),
+        full(KeyCredited{.key = key, .units = 50, .meter = "emails"}),
+        full(metered_refund()),
+        full(metered_summary()),
+        full(metered_statements()),
+        full(NoticeRaised{NoticeType::quota_reached, key, {{}, 400, 5'000}, "monthly", "emails"}),
     };
 }
 

@@ -86,6 +86,21 @@ public:
         return drawn;
     }
 
+    NamedLimit named_limit() {
+        NamedLimit drawn{"n" + text(), one_of(LimitKind::quota), text(), quota(), coin(), texts()};
+        drawn.allowance.lease = false;
+        drawn.overage = u64();
+        return drawn;
+    }
+
+    std::vector<MeterBalance> balances() {
+        const auto count = [&] {
+            return MeterCount{u64(), i64(), u64(), u64(), u64(), i64(), u64(), coin(), coin()};
+        };
+        std::string meter;
+        return several([&] { return MeterBalance{meter += 'm', u64() | 1, several(count)}; });
+    }
+
     ClaimRule claim_rule() {
         return coin() ? ClaimRule{"c" + text(), text(), false} : ClaimRule{"c", "true", true};
     }
@@ -106,6 +121,10 @@ public:
         drawn.closed_at = maybe([&] { return time(); });
         drawn.next_plan = text();
         drawn.next_plan_at = maybe([&] { return time(); });
+        drawn.named_limits = several([&] {
+            return OwnLimit{draw<std::uint16_t>(engine_, 0, all_limit_parts), named_limit()};
+        });
+        drawn.overage_caps = several([&] { return MeterAmount{"m" + text(), u64()}; });
         drawn.allowed_ranges = several([&] {
             return AddressRange{.base = {bytes<16>()},
                                 .prefix_bits = draw<std::uint8_t>(engine_, 0, 128)};
@@ -128,6 +147,8 @@ public:
         });
         drawn.token_from = several(
             [&] { return TokenPlace{.header = text(), .scheme = text(), .query = text()}; });
+        drawn.meters = several([&] { return Meter{"m" + text(), texts()}; });
+        if (coin()) drawn.portal.emplace().statements = maybe([&] { return coin(); });
         drawn.on_stale = one_of(OnStale::serve);
         drawn.locale = one_of(Locale::es);
         drawn.max_key_lifetime = maybe([&] { return window(); });
@@ -182,6 +203,8 @@ public:
             drawn.billed->refunded_to = drawn.scope;
             drawn.used_at = time();
         }
+        const auto use = [&] { return MeterUse{text(), i64(), u64(), i64(), i64(), time()}; };
+        if (coin()) drawn.meters.edit() = {several(use), balances(), text(), u64()};
         return drawn;
     }
 
@@ -232,7 +255,7 @@ public:
     void fill(KeyResumed& fact) { fact.key = key(); }
     void fill(KeyRevoked& fact) { fact.key = key(); }
     void fill(KeyRehashed& fact) { fact = {key(), bytes<32>(), bytes<32>()}; }
-    void fill(KeyCredited& fact) { fact = {key(), u64(), u64(), u64()}; }
+    void fill(KeyCredited& fact) { fact = {key(), u64(), u64(), u64(), text()}; }
     void fill(KeysUsed& fact) {
         fact.flush = {.node = u64(), .boot = u64(), .number = u64()};
         fact.rows = several([&] { return row(); });
@@ -301,7 +324,8 @@ public:
                    .quota_window = i64(),
                    .credits = i64(),
                    .beyond_limit = u64(),
-                   .ended = {i64(), u64()}};
+                   .ended = {i64(), u64()},
+                   .meters = MeterBalances(balances())};
         row.leases = several([&] {
             return QuotaLease{.holder = lease_tag(),
                               .units = u64(),
@@ -368,7 +392,7 @@ public:
     }
     void fill(NoticeRaised& fact) {
         const NoticeType type = std::max(one_of(NoticeType::used_after_end), NoticeType::expiring);
-        fact = {type, key(), {time(), u64(), u64()}};
+        fact = {type, key(), {time(), u64(), u64()}, text(), text()};
     }
     void fill(DeliveriesStated& fact) {
         const auto any_seq = [&] { return seq(); };
@@ -415,7 +439,8 @@ public:
         fact.action = one_of(PlanAction::deleted);
         for (PlanTerms* terms : {&fact.before, &fact.after})
             *terms = {text(), maybe([&] { return rate_limit(); }), maybe([&] { return quota(); }),
-                      maybe([&] { return rate_limit(); })};
+                      maybe([&] { return rate_limit(); }), several([&] { return named_limit(); }),
+                      maybe([&] { return texts(); })};
         fact.recounts_overrides = coin();
         fact.ends = several([&] { return AnchoredEnd{draw<Anchor>(engine_, 0, 1231), i64()}; });
     }
@@ -430,8 +455,11 @@ public:
         const auto span = [&] {
             return PlanSpan{text(), time(), time(), i64(), {i64(), i64(), i64()}};
         };
+        const auto meter = [&] {
+            return MeterLine{text(), text(), {i64(), i64(), i64()}, {i64(), i64(), i64()}};
+        };
         const auto statement = [&] {
-            const StatementSums sums{i64(), i64(), i64(), i64(), several(line)};
+            const StatementSums sums{i64(), i64(), i64(), i64(), several(line), several(meter)};
             Statement drawn{time(), time(), coin(), terms(), sums, moment(), several(span)};
             drawn.status = one_of(KeyStatus::pending);
             return drawn;

@@ -198,8 +198,13 @@ TEST_CASE("the messages about an edge's limits keep their bytes") {
     use.origin = "origin";
     use.repeat_name = "repeat";
     check_golden_limits("edge_check", EdgeCheckRequest{{use, UseKey{}}});
-    const EdgeVerdict verdict{VerdictKind::replayed,
-                              {Outcome::unknown, {}, 0, -2, 3, Limit::account_quota}};
+    const EdgeVerdict verdict{
+        VerdictKind::replayed,
+        {Outcome::unknown,
+         {},
+         0,
+         {{Limit::quota, {.balance = -2}}, {Limit::account_quota, {.balance = 3}}},
+         Limit::account_quota}};
     const QuotaLease lease{{0, 0, 4}, 5, 6, 7, Duration(8)};
     const KeyBalance balance{key, 9, {10, instant(11), 0, 12, 13, 14}, 15, {lease, 16}};
     check_golden_limits("limits", LimitsAnswer{17, {{18, 19, 20}}, {verdict}, {balance, {}}});

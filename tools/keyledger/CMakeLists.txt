@@ -143,6 +143,7 @@ add_library(tools_commands STATIC
     apply/field_changes.cpp
     apply/identity_kind.cpp
     apply/identity_set.cpp
+    apply/meter_order.cpp
     apply/plan_kind.cpp
     apply/planner.cpp
     apply/retention_kind.cpp

@@ -1,6 +1,7 @@
 #include "http/api/accounts/customer_body.hpp"
 
 #include "http/api/keys/key_settings.hpp"
+#include "http/requests/meter_fields.hpp"
 #include "http/requests/read_only.hpp"
 
 #include <utility>
@@ -32,6 +33,7 @@ bool merge_customer_objects(JsonValue& patch, const JsonValue& shown) {
         const JsonValue* const old = shown.find(member.name);
         JsonValue target = old ? *old : JsonValue{};
         merge_patch(target, member);
+        if (old && member.name == "namedLimits") drop_unused_limit_parts(target, member, *old);
         target.name = member.name;
         member = std::move(target);
     }
@@ -40,18 +42,18 @@ bool merge_customer_objects(JsonValue& patch, const JsonValue& shown) {
 
 void read_customer_settings(Members& members, const KeyState& current, Timestamp now,
                             ChangeKey& change) {
-    constexpr std::uint32_t as_for_keys = bit_of(Setting::plan) | bit_of(Setting::billing_anchor) |
-                                          bit_of(Setting::rate_limit) | bit_of(Setting::metadata) |
-                                          bit_of(Setting::expires_at);
-    constexpr std::uint32_t by_name =
-        as_for_keys | bit_of(Setting::name) | bit_of(Setting::next_plan);
+    constexpr std::uint32_t by_type = bit_of(Setting::plan) | bit_of(Setting::billing_anchor) |
+                                      bit_of(Setting::rate_limit) | bit_of(Setting::metadata) |
+                                      bit_of(Setting::expires_at) | bit_of(Setting::named_limits) |
+                                      bit_of(Setting::overage_caps);
+    constexpr std::uint32_t by_name = by_type | bit_of(Setting::name) | bit_of(Setting::next_plan);
     KeySettings& settings = change.settings;
     change.changed = by_name & settings_where([&](const FieldFacts& field) {
                          return members.object()->find(field.name);
                      });
     settings.name = members.optional("name").text(name_characters_max);
     settings.next_plan = read_slug(members.optional("nextPlan"));
-    read_chosen_settings(members, as_for_keys, now, settings);
+    read_chosen_settings(members, by_type, now, settings);
     if (const JsonField quota = members.given("quota")) {
         change.changed |= bit_of(Setting::quota_override);
         settings.quota_override = read_quota_override(quota, current.settings.quota_override);

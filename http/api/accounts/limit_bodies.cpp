@@ -2,13 +2,16 @@
 
 #include "http/api/keys/key_settings.hpp"
 #include "http/requests/common_fields.hpp"
+#include "http/requests/meter_fields.hpp"
 
 namespace keyledger { inline namespace http {
 
 namespace {
 
 void read_charge_body(Members& members, UnitsBody& into) {
-    into.units = members.required("cost").whole_number(0, cost_max).value_or(0);
+    const JsonField meters = members.optional("meters");
+    into.units = members.required_if(!meters, "cost").whole_number(0, cost_max).value_or(0);
+    into.meters = read_meter_units(meters);
     read_remarks(members, into.remarks);
 }
 
@@ -22,6 +25,8 @@ void read_credit_body(Members& members, UnitsBody& into) {
     }
     const JsonField positive = into.is_negative ? units.with_value(&amount) : units;
     into.units = positive.whole_number(1, quota_limit_max).value_or(0);
+    into.meter = read_meter_name(members.optional("meter"));
+    if (into.meter == cost_meter) into.meter.clear();
     read_remarks(members, into.remarks);
 }
 

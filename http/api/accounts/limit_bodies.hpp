@@ -12,6 +12,8 @@ struct UnitsBody {
     std::uint64_t units = 0;
     Remarks remarks;
     bool is_negative = false;  // only a credit can be
+    std::string meter{};       // of a credit
+    MeterAmounts meters{};     // of a charge or refund
 };
 
 Parsed<CreateKeyBody> parse_create_account(std::string_view body);

@@ -4,10 +4,13 @@
 #include "http/api/keys/key_handlers.hpp"
 #include "http/verify/check_receipt.hpp"
 #include "http/verify/key_document.hpp"
+#include "http/verify/limit_json.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/sha256.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
-#include "ledger/values/calendar.hpp"
+#include "projections/export/value_json.hpp"
+#include "projections/tables/balance_watch.hpp"
 #include "projections/usage/units_reading.hpp"
 
 #include <boost/asio/steady_timer.hpp>
@@ -16,6 +19,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <type_traits>
@@ -39,39 +43,63 @@ struct LateChecks {
     bool is_counted = true;
 };
 
-LateChecks late_checks_of(const AdminDoor& door, const KeyId& id, std::uint64_t units) {
+// Asks for the units in the shortest window of the payer's quotas on the meter, which is empty for
+// `quota`. It returns false instead if one of them has its checks recorded before the response.
+bool ask_for_late_units(LateChecks& late, const KeyId& key, const KeyState& payer,
+                        const MeterAmount& amount, Timestamp now) {
+    UnitsQuestion question{.key = key, .enough = amount.units};
+    question.in_account = key != payer.id && (amount.meter.empty() || payer.is_customer());
+    if (amount.meter != cost_meter) question.meter = amount.meter;
+    bool is_late = true;
+    each_quota(payer, [&](const NamedLimit& quota) {
+        if (quota.meter != amount.meter) return;
+        is_late = is_late && (quota.allowance.lease || is_paid_locally(quota));
+        if (is_late)
+            question.since = std::max(question.since, start_of_quota(quota.allowance, now));
+    });
+    if (is_late) late.questions.push_back(std::move(question));
+    return is_late;
+}
+
+LateChecks late_checks_of(const AdminDoor& door, const RefundKey& refund) {
     const ReadGuard reading = door.tables().read();
-    const KeyEntry* entry = door.tables().find_key(id);
+    const KeyEntry* entry = door.tables().find_key(refund.key);
     if (!entry) return {};
     const KeyState key = entry->state();
-    if ((!key.has_token() && !key.is_customer()) || key.workspace == system_slug) return {};
     const auto& account = key.settings.account;
+    const KeyEntry* holder = account ? door.tables().find_key(*account) : nullptr;
+    const KeyState payer = holder ? holder->state() : key;
     const Timestamp now = door.now();
     LateChecks late;
-    for (const KeyEntry* payer : {entry, account ? door.tables().find_key(*account) : nullptr}) {
-        if (!payer) continue;
-        const std::optional<QuotaLimit> quota = payer->state().quota();
-        if (!quota) continue;
-        if (!quota->lease && quota->overdraft == 0) return {};
-        UnitsQuestion question{.key = id, .enough = units};
-        question.in_account = payer != entry;
-        question.since = quota_window_start(*quota, now, [&](Timestamp time) {
-            return calendar_end(quota->unit, quota->time_zone, time, quota->anchor);
-        });
-        late.questions.push_back(question);
-        const KeyUse use = payer->use();
+    bool is_cost_late = (refund.cost > 0 || refund.meters.empty()) &&
+                        (key.has_token() || key.is_customer()) && key.workspace != system_slug;
+    for (const KeyEntry* one : {entry, holder}) {
+        const KeyState& state = one == entry ? key : payer;
+        const std::optional<QuotaLimit>& quota = state.quota();
+        if (!is_cost_late || !one || !quota) continue;
+        is_cost_late = ask_for_late_units(late, key.id, state, {"", refund.cost}, now);
+        const KeyUse use = one->use();
         if (quota->overdraft > 0 && (is_window_over(*quota, use.quota_window, now) ||
-                                     use.quota_spent + use.beyond_limit < units))
+                                     use.quota_spent + use.beyond_limit < refund.cost))
             late.is_counted = false;
     }
-    if (late.questions.empty()) late.questions.push_back({.key = id, .enough = units});
+    if (late.questions.empty()) late.questions.push_back({.key = key.id, .enough = refund.cost});
+    if (!is_cost_late) late = {};
+    if (is_cost_late && refund.cost > 0 && !limits_on(payer.named_limits(), cost_meter).empty())
+        ask_for_late_units(late, key.id, payer, {std::string(cost_meter), refund.cost}, now);
+    // Such a check has a receipt only because a quota on `checks` has counted it.
+    if (refund.receipt && refund.cost == 0 && refund.meters.empty())
+        ask_for_late_units(late, payer.id, payer, {std::string(checks_meter), 1}, now);
+    for (const MeterAmount& amount : refund.meters)
+        if (amount.units > 0 && find_meter(entry->workspace.state.load()->document, amount.meter))
+            ask_for_late_units(late, key.id, payer, amount, now);
     return late;
 }
 
 // Checks without a quota, or from a lease or an overdraft, are recorded after their response. A
 // refund for failed work can overtake them, and would then find nothing to give back.
 // Waits until the recorded usage of such a key covers the refund, but at most for 1.5 seconds.
-asio::awaitable<void> wait_for_late_checks(const AdminDoor& door, KeyId key,
+asio::awaitable<void> wait_for_late_checks(const AdminDoor& door,
                                            const PendingRefunds::Ticket& ticket) {
     const auto deadline = std::chrono::steady_clock::now() + late_checks_wait_max;
     const auto executor = co_await asio::this_coro::executor;
@@ -84,7 +112,7 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door, KeyId key,
         });
     };
     while (std::chrono::steady_clock::now() < deadline) {
-        late = late_checks_of(door, key, ticket.units_needed());
+        late = late_checks_of(door, ticket.units_needed());
         if (late.questions.empty()) co_return;
         if (late.is_counted) co_await door.history_thread().once(look);
         if (is_recorded) co_return;
@@ -111,9 +139,50 @@ void write_charged_quota(JsonWriter& writer, const AdminDoor& door, const UseRow
     write_quota_state(writer, quota, row.balance, quota_resets_at(quota, row.window, row.last));
 }
 
+// Adds `meters`: what the events have taken or returned of each. False if one can't be read.
+bool write_billed_meters(JsonWriter& writer, const AdminDoor& door, const Receipt& receipt,
+                         const KeyId& key, MeterAmounts meters) {
+    if (meters.empty()) return true;
+    for (MeterAmount& amount : meters) amount.units = 0;
+    for (std::uint64_t i = 0; i < receipt.events; ++i) {
+        const std::optional<PastEvent> read = door.history().event(receipt.first_seq + i);
+        if (!read) return false;
+        const auto* used = std::get_if<KeysUsed>(&read->event.body);
+        if (!used) continue;
+        for (const UseRow& row : used->rows) {
+            for (const MeterUse& use : row.meters->uses) {
+                const auto amount = std::ranges::find(meters, use.meter, &MeterAmount::meter);
+                if (row.key == key && amount != meters.end())
+                    amount->units += static_cast<std::uint64_t>(std::abs(use.units));
+            }
+        }
+    }
+    write_meter_amounts(writer.key("meters"), meters);
+    return true;
+}
+
+// Adds `namedLimits`: the quotas whose balances the customer's row states.
+void write_billed_limits(JsonWriter& writer, const AdminDoor& door, const UseRow& row,
+                         std::uint64_t seq) {
+    if (row.meters->balances.empty()) return;
+    const std::optional<PastKey> customer = door.past().key_at(row.key, seq);
+    if (!customer) return;
+    KeyUse use;
+    use.meters.restate(row.meters->balances);
+    bool is_open = false;
+    for (const NamedLimit& limit : customer->state.named_limits()) {
+        if (!limit.is_quota() || !use.meters.find(limit.meter)) continue;
+        if (!std::exchange(is_open, true)) writer.key("namedLimits").begin_object();
+        write_quota_standing(writer.key(limit.name), limit, standing_of(limit, use, row.last),
+                             row.last);
+    }
+    if (is_open) writer.end_object();
+}
+
 // From the charge's event, so that a repeat gets the same answer. Empty if it can't be read.
 template <class Billing>
-std::string charge_result(const AdminDoor& door, const Billing& asked, std::uint64_t seq) {
+std::string charge_result(const AdminDoor& door, const Billing& asked, const Receipt& receipt) {
+    const std::uint64_t seq = receipt.first_seq;
     constexpr bool is_refund = std::is_same_v<Billing, RefundKey>;
     const KeyId& id = asked.key;
     const std::optional<PastEvent> read = door.history().event(seq);
@@ -136,6 +205,8 @@ std::string charge_result(const AdminDoor& door, const Billing& asked, std::uint
             writer.field("quota", nullptr);
         writer.end_object();
     }
+    if (!write_billed_meters(writer, door, receipt, id, asked.meters)) return {};
+    write_billed_limits(writer, door, charge->rows.back(), seq);
     writer.end_object();
     return body;
 }
@@ -143,9 +214,9 @@ std::string charge_result(const AdminDoor& door, const Billing& asked, std::uint
 template <class Billing>
 ChangeOrProblem bill_key(AdminDoor& door, Exchange& exchange, KeyId key) {
     UnitsBody body = TRY(parse_charge(exchange.request.body));
-    const Billing asked{key, body.units};
+    const Billing asked{.key = key, .cost = body.units, .meters = std::move(body.meters)};
     const auto answer = [&door, &exchange, asked](const Receipt& receipt) -> Handled {
-        std::string result = charge_result(door, asked, receipt.first_seq);
+        std::string result = charge_result(door, asked, receipt);
         if (result.empty()) return ApiError::internal;
         if (receipt.refunded_earlier > 0 && !receipt.replayed) {
             append_header(exchange.response.headers, "X-Keyledger-Refunded-Earlier",
@@ -167,14 +238,16 @@ bool is_within_its_group(const Tables& tables, const CheckReceipt& receipt) {
 }
 
 // From the refund's event, so that a repeat gets the same answer.
-Handled answer_refunded_check(const AdminDoor& door, Exchange& exchange, std::uint64_t seq) {
-    const std::optional<PastEvent> read = door.history().event(seq);
+Handled answer_refunded_check(const AdminDoor& door, Exchange& exchange, const Receipt& receipt,
+                              const MeterAmounts& meters) {
+    const std::optional<PastEvent> read = door.history().event(receipt.first_seq);
     const auto* refund = read ? std::get_if<KeysUsed>(&read->event.body) : nullptr;
     if (!refund || !refund->is_charge()) return ApiError::internal;
     const UseRow& row = refund->rows.front();
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("keyId", to_text(row.key)).field("refunded", row.refunded);
+    if (!write_billed_meters(writer, door, receipt, row.key, meters)) return ApiError::internal;
     writer.end_object();
     return answer_json(exchange, 200, std::move(body));
 }
@@ -197,7 +270,7 @@ ChangeOrProblem refund_key(AdminDoor& door, PendingRefunds& pending, Exchange& e
     if (is_free_key(door.tables(), key)) return change;  // no units are on their way
     const auto ticket =
         std::make_shared<PendingRefunds::Ticket>(pending, std::get<RefundKey>(change.command));
-    change.prepare = [&door, key, ticket] { return wait_for_late_checks(door, key, *ticket); };
+    change.prepare = [&door, ticket] { return wait_for_late_checks(door, *ticket); };
     return change;
 }
 
@@ -212,11 +285,14 @@ ChangeOrProblem refund_by_receipt(AdminDoor& door, PendingRefunds& pending, cons
     if (std::chrono::abs(now - receipt->time) > receipt_lifetime)
         return Rejection{Refusal::receipt_expired};
 
-    const RefundKey refund{receipt->key, receipt->cost,
-                           ShownCheck{.time = receipt->time, .keyed = receipt->keyed}};
+    const RefundKey refund{
+        receipt->key, receipt->cost,
+        ShownCheck{
+            .time = receipt->time, .keyed = receipt->keyed, .is_further = receipt->is_further},
+        receipt->meters};
     AdminChange change{.command = refund, .remarks = {}};
-    change.answer = [&door, &exchange](const Receipt& committed) {
-        return answer_refunded_check(door, exchange, committed.first_seq);
+    change.answer = [&door, &exchange, meters = refund.meters](const Receipt& committed) {
+        return answer_refunded_check(door, exchange, committed, meters);
     };
     // The receipt takes the place of an Idempotency-Key. For a keyed check, the leader replaces it.
     const std::string nonce(receipt->nonce.begin(), receipt->nonce.end());
@@ -225,15 +301,13 @@ ChangeOrProblem refund_by_receipt(AdminDoor& door, PendingRefunds& pending, cons
     if (receipt->keyed || door.history().log().row(Family::idempotency, ledger::view_of(slot)))
         return change;
     const auto ticket = std::make_shared<PendingRefunds::Ticket>(pending, refund);
-    change.prepare = [&door, key = refund.key, ticket] {
-        return wait_for_late_checks(door, key, *ticket);
-    };
+    change.prepare = [&door, ticket] { return wait_for_late_checks(door, *ticket); };
     return change;
 }
 
 ChangeOrProblem credit_key(AdminDoor& door, Exchange& exchange, KeyId key) {
     UnitsBody body = TRY(parse_credit(exchange.request.body));
-    return AdminChange{.command = CreditKey{key, body.units, body.is_negative},
+    return AdminChange{.command = CreditKey{key, body.units, body.is_negative, body.meter},
                        .remarks = std::move(body.remarks),
                        .answer = changed_key_answer(door, exchange, key)};
 }

@@ -13,10 +13,10 @@ namespace keyledger { inline namespace http {
 
 // Any thread may use it.
 class PendingRefunds {
-    using Costs = std::multimap<KeyId, std::uint64_t>;  // each key's in the order of their arrival
+    using Refunds = std::multimap<KeyId, RefundKey>;  // each key's in the order of their arrival
     struct State {
         std::mutex mutex;
-        Costs costs;
+        Refunds refunds;
     };
 
 public:
@@ -25,27 +25,31 @@ public:
     public:
         Ticket(PendingRefunds& all, const RefundKey& refund) : state_(all.state_) {
             const std::scoped_lock lock(state_->mutex);
-            own_ = state_->costs.emplace(refund.key, refund.cost);
+            own_ = state_->refunds.emplace(refund.key, refund);
         }
         Ticket(const Ticket&) = delete;
         Ticket& operator=(const Ticket&) = delete;
         ~Ticket() {
             const std::scoped_lock lock(state_->mutex);
-            state_->costs.erase(own_);
+            state_->refunds.erase(own_);
         }
 
-        // The cost of this refund, and of the key's earlier ones that are still pending.
-        std::uint64_t units_needed() const {
+        // This refund, with the units that the key's earlier pending ones ask of the same meters.
+        RefundKey units_needed() const {
             const std::scoped_lock lock(state_->mutex);
-            std::uint64_t units = own_->second;
-            for (auto earlier = state_->costs.lower_bound(own_->first); earlier != own_; ++earlier)
-                units += earlier->second;
-            return units;
+            RefundKey sum = own_->second;
+            for (auto earlier = state_->refunds.lower_bound(sum.key); earlier != own_; ++earlier) {
+                sum.cost += earlier->second.cost;
+                for (MeterAmount& amount : sum.meters)
+                    if (const auto* other = find_amount_on(earlier->second.meters, amount.meter))
+                        amount.units += other->units;
+            }
+            return sum;
         }
 
     private:
         std::shared_ptr<State> state_;
-        Costs::iterator own_;
+        Refunds::iterator own_;
     };
 
 private:

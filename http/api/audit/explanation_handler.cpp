@@ -2,6 +2,7 @@
 
 #include "http/door/private_query.hpp"
 #include "http/requests/client_address.hpp"
+#include "http/requests/field_reader.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/policy/token_bounds.hpp"
 #include "ledger/values/scope.hpp"
@@ -56,6 +57,29 @@ std::optional<DerivedClaims> read_derived(QueryReader& query, const KeyId& key) 
     return claims;
 }
 
+// A mistyped meter must not look like one that has room.
+MeterAmounts read_asked_meters(QueryReader& query, const Tables& tables, KeyId key) {
+    MeterAmounts asked;
+    for (const std::string& item : query.list("meters")) {
+        const std::size_t at = item.find('=');
+        const auto units = parse_whole_number(at == item.npos ? "1" : item.substr(at + 1));
+        if (!units || *units > cost_max)
+            query.add_fault("meters", FieldProblem::out_of_range,
+                            {"0", std::to_string(cost_max)});
+        asked.push_back({item.substr(0, at), units.value_or(0)});
+    }
+    const ReadGuard reading = tables.read();
+    const KeyEntry* entry = asked.empty() ? nullptr : tables.find_key(key);
+    if (!entry) return asked;
+    const WorkspaceDocument& workspace = entry->workspace.state.load()->document;
+    const auto is_known = [&](const std::string& name) { return !!find_meter(workspace, name); };
+    if (std::ranges::all_of(asked, is_known, &MeterAmount::meter)) return asked;
+    std::string known;
+    for (const Meter& meter : workspace.meters) known += (known.empty() ? "" : ", ") + meter.name;
+    query.add_fault("meters", FieldProblem::not_one_of, {known});
+    return asked;
+}
+
 void write_event(JsonWriter& writer, const AdminDoor& door,
                  const std::optional<std::uint64_t>& seq) {
     std::optional<PastEvent> past = seq ? door.history().event(*seq) : std::nullopt;
@@ -83,6 +107,8 @@ void write_rules(JsonWriter& writer, const AdminDoor& door, const Explanation& e
             .field("result", to_text(rule.result));
         write_text_or_null(writer.key("detail"), rule.detail);
         if (rule.limit != Limit::none) writer.field("limit", to_text(rule.limit));
+        if (!rule.limit_name.empty())
+            writer.field("limitName", rule.limit_name).field("meter", rule.meter);
         if (rule.rate_limit) write_rate_limit(writer.key("rateLimit"), rule.rate_limit);
         if (rule.quota) write_quota_limit(writer.key("quota"), rule.quota);
         if (!rule.plan.empty()) writer.field("plan", rule.plan);
@@ -104,6 +130,11 @@ std::string document_of(const AdminDoor& door, const KeyId& key, const AsOf& as_
         .field("secretVersion", explanation.secret_version)
         .field("code", to_text(explanation.code));
     if (explanation.doubt != Doubt::none) writer.field("unknown", to_text(explanation.doubt));
+    if (!explanation.spent_meters.empty()) {
+        writer.key("spentMeters").begin_array();
+        for (const std::string_view meter : explanation.spent_meters) writer.value(meter);
+        writer.end_array();
+    }
     write_rules(writer.key("rules"), door, explanation);
     const bool is_valid = explanation.code == Outcome::valid;
     write_text_or_null(writer.key("decidedBy"), is_valid ? "" : to_text(explanation.code));
@@ -129,10 +160,11 @@ asio::awaitable<Handled> explain_key(AdminDoor& door, Exchange& exchange, const 
                                      KeyId key) {
     QueryReader query(query_of_url_or_header(exchange),
                       {"at", "scopes", "resource", "environment", "workspace", "ip", "secret",
-                       "origin", "derived"});
+                       "origin", "derived", "meters"});
     const std::optional<AskedMoment> moment = query.moment("at", door.now());
     const AskedQuestion asked = read_question(query);
     const std::optional<DerivedClaims> derived = read_derived(query, key);
+    const MeterAmounts meters = read_asked_meters(query, door.tables(), key);
     const auto secret = query.whole_number("secret", 1, std::numeric_limits<std::uint32_t>::max());
     if (query.has_faults()) co_return query.faults();
     const std::vector<std::string_view> scopes(asked.scopes.begin(), asked.scopes.end());
@@ -168,7 +200,7 @@ asio::awaitable<Handled> explain_key(AdminDoor& door, Exchange& exchange, const 
         if (admins.has_failed()) return;
         const auto explanation = explain(door.history(), *past, as_of->seq, as_of->at, question,
                                          version, account ? &*account : nullptr,
-                                         derived ? &*derived : nullptr, of_admin);
+                                         derived ? &*derived : nullptr, of_admin, meters);
         if (explanation) document = document_of(door, key, *as_of, *explanation);
     };
     co_await door.history_thread().once(find);

@@ -31,8 +31,15 @@ bool is_key_of_group(const EdgeCaller& caller, const KeyEntry* entry) {
 // These values go into an event, so they get the same tests as in a client's request.
 bool is_recordable(const UseKey& use) {
     const auto& resource = use.resource;
-    return use.cost <= cost_max && use.scopes.size() <= scopes_per_key_max &&
-           std::ranges::all_of(use.scopes, is_scope) &&
+    std::string_view before;
+    for (const auto& [meter, units] : use.meters) {
+        if (meter <= before || !is_meter_name(meter) || is_built_in_meter(meter) ||
+            units > cost_max)
+            return false;
+        before = meter;
+    }
+    return use.cost <= cost_max && use.meters.size() <= meters_of_check_max &&
+           use.scopes.size() <= scopes_per_key_max && std::ranges::all_of(use.scopes, is_scope) &&
            (!resource ||
             (is_name(resource->kind) && is_utf8(resource->id) && is_resource_id(resource->id)));
 }
@@ -155,14 +162,12 @@ std::optional<EdgeCaller> AllowanceHandlers::require_running(Exchange& exchange)
 
 RateGrant AllowanceHandlers::draw(const EdgeCaller& caller, const RateDraw& asked) {
     const ReadGuard reading = tables_.read();
-    const KeyEntry* named = tables_.find_key(asked.key);
-    const KeyEntry* entry = named ? named : tables_.find_key(burst_id(asked.key));
+    const KeyEntry* entry = tables_.find_key(asked.key);
     if (!is_key_of_group(caller, entry)) return {};
     const KeyState key = entry->state();
-    const KeyTerms terms = terms_in(tables_, *entry, key);
-    const RateLimit* rate = named ? terms.rate : terms.burst;
+    const RateLimit* rate = rate_with_counter(terms_in(tables_, *entry, key), asked.counter);
     if (!rate) return {};
-    return pools_.draw(asked, *rate, named ? entry->rate : entry->burst(), door_.now());
+    return pools_.draw(asked, *rate, entry->rate_cell(asked.counter), door_.now());
 }
 
 void AllowanceHandlers::respond(Exchange& exchange, const EdgeCaller& caller, LimitsAnswer answer,
@@ -183,12 +188,13 @@ void AllowanceHandlers::add_balances(const EdgeCaller& caller, LimitsAnswer& ans
         if (!is_key_of_group(caller, entry)) continue;
         const KeyState key = entry->state();
         const KeyUse use = entry->use();
-        answer.balances.push_back({.key = key.id,
-                                   .revision = key.revision,
-                                   .use = use,
-                                   .rate_bits = entry->rate.bits(),
-                                   .holders = tables_.lease_holders(
-                                       key.id, {caller.edge, caller.boot}, use.quota_window)});
+        answer.balances.push_back(
+            {.key = key.id,
+             .revision = key.revision,
+             .use = use,
+             .rate_bits = entry->rate.bits(),
+             .holders = tables_.lease_holders(key.id, {caller.edge, caller.boot}, use.quota_window),
+             .further_rates = further_rates_of(tables_, *entry)});
         const auto& account = key.settings.account;
         if (account && keys.insert(*account).second) pending.push_back(*account);
     }

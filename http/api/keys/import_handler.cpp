@@ -4,10 +4,12 @@
 #include "http/api/keys/key_bodies.hpp"
 #include "http/hashes/hash_search.hpp"
 #include "http/requests/common_fields.hpp"
+#include "ledger/rules/key_scopes.hpp"
 #include "ledger/values/secret.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
+#include <algorithm>
 #include <cassert>
 #include <future>
 #include <map>
@@ -110,6 +112,17 @@ asio::awaitable<Handled> import_keys(AdminDoor& door, Exchange& exchange, const 
     std::string answer;
     const auto recall = [&] { made = keys_created(door.history(), *receipt); };
     if (receipt->replayed) co_await door.history_thread().once(recall);
+    const auto note_caps = [&] {
+        for (ImportedKey& key : made) {
+            auto past = key.is_without_scopes ? door.past().key_at(key.id, no_end) : std::nullopt;
+            if (!past) continue;
+            past->account_standing.limit_scopes_of(past->state);
+            key.is_capped = !is_within_scope_limits(past->state, workspace->document, "*");
+        }
+    };
+    const auto has_cap = [](const Plan& plan) { return plan.terms.scopes.has_value(); };
+    if (std::ranges::any_of(workspace->plans.all(), has_cap))
+        co_await door.history_thread().once(note_caps);
     const auto write = [&] { answer = document_of(made, workspace->document); };
     co_await door.work_on_body(exchange, write);
     co_return answer_json(exchange, 201, std::move(answer));

@@ -42,12 +42,13 @@ std::string document_of(const std::vector<ImportedKey>& keys, const WorkspaceDoc
     ListWriter list;
     list.text().reserve(keys.size() * item_bytes);
     JsonWriter& writer = list.items();
-    for (const auto& [key, digest, is_without_scopes, resource] : keys) {
+    for (const auto& [key, digest, is_without_scopes, resource, is_capped] : keys) {
         writer.begin_object();
         writer.field("id", std::string_view(to_text(key)));
         writer.field("digest", std::string_view("sha256:" + to_hex(ledger::view_of(digest))));
         const auto* limit = scope_limit(workspace, resource);
-        const bool has_full_access = is_without_scopes && (!limit || covers(*limit, "*")) &&
+        const bool has_full_access = is_without_scopes && !is_capped &&
+                                     (!limit || covers(*limit, "*")) &&
                                      workspace.empty_scopes == EmptyScopes::all;
         if (has_full_access) writer.field("fullAccess", true);
         writer.end_object();

@@ -16,6 +16,7 @@ struct ImportedKey {
     Digest digest{};
     bool is_without_scopes = false;
     std::optional<Resource> resource{};
+    bool is_capped = false;  // by a plan's scopes
 };
 
 // Gives each key an id. All of one moment, they are random but for their order: a log that finds

@@ -72,6 +72,7 @@ ImportedCustomer read_imported_customer(const JsonField& field, std::size_t item
         if (const JsonField name = members.optional("name"))
             customer.settings.name = name.text(name_characters_max);
         read_settings(members, allowed, now, customer.settings);
+        read_chosen_settings(members, named_limit_settings, now, customer.settings);
         customer.settings.quota_override = read_quota_override(members.optional("quota"));
         customer.remaining = members.optional("remaining").whole_number(0, quota_limit_max);
         customer.used = members.optional("quotaUsed").whole_number(0, quota_limit_max);

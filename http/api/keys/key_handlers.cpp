@@ -220,8 +220,9 @@ asio::awaitable<Handled> create_key(AdminDoor& door, Exchange& exchange, const C
         const Result<void> visible = door.may_see(caller, key);
         if (!visible) co_return visible.error();
     }
-    const std::optional<PastKey> past = door.past().key_as_of(key, receipt->seq);
+    std::optional<PastKey> past = door.past().key_as_of(key, receipt->seq);
     if (!past) co_return ApiError::internal;
+    past->account_standing.limit_scopes_of(past->state);
     append_header(exchange.response.headers, "Location", "/v1/keys/" + to_text(key));
     const std::string_view token = secret.token.text();
     const bool grants_all =

@@ -64,8 +64,14 @@ LimitedChecks limited_since(const AdminDoor& door, const Listing& listing, Times
 // Shows the key if the filter leaves it. Its secrets' uses are those up to the event `until`.
 void list_key(const AdminDoor& door, const ListedKey& key, std::uint64_t until, Listing& listing,
               JsonWriter& writer) {
-    if (!is_listed(listing, key)) return;
     const auto& [state, use, place] = key;
+    const bool needs_account = listing.filter.is_about_scopes() && state.settings.account;
+    if (!needs_account && !is_listed(listing, key)) return;
+    const AccountStanding standing = listing.standings.after(state, listing.query.moment.seq);
+    std::optional<KeyState> copy;
+    if (standing.scopes) standing.limit_scopes_of(copy.emplace(state));
+    const KeyState& limited = copy ? *copy : state;
+    if (needs_account && !is_listed(listing, {limited, use, place})) return;
     const SecretTimes secrets =
         secret_times_as_of(door.history(), door.tables().secret_uses(), PastKey{state, use}, until);
     const KeyUse shown = door.past().use_for(listing.reader, state, use);
@@ -74,10 +80,10 @@ void list_key(const AdminDoor& door, const ListedKey& key, std::uint64_t until, 
         door.past().write_customer(writer, state, use, listing.query.moment.at);
     else
         write_key_members(writer, state, shown, listing.query.moment.at, secrets, listing.reader);
-    write_account_standing(writer, listing.standings.after(state, listing.query.moment.seq),
-                           listing.query.moment.at);
-    if (listing.reader == KeyReader::administrator)
-        write_scope_limit(writer, state, listing.workspace);
+    write_account_standing(writer, standing, listing.query.moment.at);
+    if (!state.is_account() &&
+        (listing.reader == KeyReader::administrator || limited.plan.limits_scopes()))
+        write_scope_limit(writer, limited, listing.workspace);
     if (listing.request.wants_health)
         write_key_health(writer, listing.health, {state, shown, place}, listing.reader);
     writer.end_object();
@@ -88,7 +94,9 @@ void list_key(const AdminDoor& door, const ListedKey& key, std::uint64_t until, 
 // Rules keys out by their present state, because reading the history costs much more.
 bool may_have_matched(const Listing& listing, const KeyState& key) {
     const StatusTree::Moment& moment = listing.query.moment;
-    if (key.seq <= moment.seq) {  // only its uses are newer
+    const bool depends_on_plan =
+        listing.filter.is_about_scopes() && (key.settings.account || key.plan.seq > moment.seq);
+    if (key.seq <= moment.seq && !depends_on_plan) {  // only its uses are newer
         const KeyUse long_unused{.last_used_at = Timestamp::min()};
         return listing.filter.matches(key, long_unused, listing.workspace, moment.at);
     }

@@ -13,6 +13,7 @@ namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view by_patch = "PATCH /v1/keys/{id}";
+constexpr std::string_view by_customer_patch = "PATCH /v1/workspaces/{workspace}/customers/{owner}";
 constexpr std::string_view by_scopes = "PUT /v1/keys/{id}/scopes";
 constexpr std::string_view by_rotation = "POST /v1/keys/{id}:rotate";
 constexpr std::string_view by_credit = "POST /v1/keys/{id}:credit";
@@ -21,7 +22,7 @@ constexpr std::string_view by_status = "POST /v1/keys/{id}:suspend, :resume or :
 constexpr ReadOnlyMember scopes_member{"scopes", FieldProblem::changed_elsewhere, by_scopes};
 
 // Those that neither PATCH nor PUT changes.
-constexpr std::array<ReadOnlyMember, 19> fixed_members{{
+constexpr std::array<ReadOnlyMember, 21> fixed_members{{
     {"id"},
     {"origin"},
     {"role", FieldProblem::changed_elsewhere, by_scopes},
@@ -37,6 +38,8 @@ constexpr std::array<ReadOnlyMember, 19> fixed_members{{
     {"customerSince"},
     {"closedAt"},
     {"quotaOverride"},
+    {"namedLimits", FieldProblem::changed_elsewhere, by_customer_patch},
+    {"overageCaps", FieldProblem::changed_elsewhere, by_customer_patch},
     {"nextPlan"},
     {"nextPlanAt"},
     {"lastUsedAt"},

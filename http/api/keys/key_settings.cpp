@@ -1,6 +1,7 @@
 #include "http/api/keys/key_settings.hpp"
 
 #include "http/api/keys/trust_body.hpp"
+#include "http/requests/meter_fields.hpp"
 #include "ledger/values/web_origin.hpp"
 
 #include <algorithm>
@@ -56,6 +57,8 @@ struct SettingReader {
     void read(std::optional<RateLimit>& rate) { rate = read_rate_limit(value); }
     void read(std::optional<QuotaLimit>& quota) { quota = read_quota(value); }
     void read(std::optional<QuotaOverride>& own) { own = read_quota_override(value); }
+    void read(std::vector<OwnLimit>& limits) { limits = read_own_limits(value); }
+    void read(MeterAmounts& caps) { caps = read_overage_caps(value); }
     void read(std::optional<Resource>& resource) { resource = read_resource(value); }
     void read(std::vector<AddressRange>& ranges) { ranges = read_ranges(value); }
     void read(std::optional<WorkloadTrust>& trust) { trust = read_trust(value); }

@@ -1,7 +1,9 @@
 #include "http/api/plans/plan_body.hpp"
 
 #include "http/requests/common_fields.hpp"
+#include "http/requests/meter_fields.hpp"
 #include "http/requests/read_only.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <algorithm>
 #include <array>
@@ -24,6 +26,9 @@ void read_plan(Members& members, PlanBody& into) {
     into.terms.rate_limit = read_rate_limit(members.optional("rateLimit"));
     into.terms.key_rate_limit = read_rate_limit(members.optional("keyRateLimit"));
     into.terms.quota = read_quota(members.optional("quota"));
+    into.terms.named_limits = read_named_limits(members.optional("namedLimits"));
+    if (const JsonField scopes = members.optional("scopes"))
+        into.terms.scopes = in_canonical_order(read_scopes(scopes));
     read_remarks(members, into.remarks);
 }
 
@@ -36,9 +41,11 @@ void read_plan_patch(JsonValue& patch, const JsonValue& current, FaultList& faul
     FaultList dropped;
     take_read_only(patch, current, fixed_plan_members, {patch, is_stale ? dropped : faults});
     std::erase_if(patch.items, [](const JsonValue& item) { return item.name == "usedBy"; });
-    for (const std::string_view name : {"slug", "name", "rateLimit", "keyRateLimit", "quota"}) {
-        if (!current.find(name)) continue;
-        const JsonValue& old = *current.find(name);
+    for (const std::string_view name :
+         {"slug", "name", "rateLimit", "keyRateLimit", "quota", "namedLimits", "scopes"}) {
+        if (!current.find(name) && name != "namedLimits") continue;
+        JsonValue old = current.find(name) ? *current.find(name) : JsonValue{};
+        old.name = name;
         const auto given = std::ranges::find(patch.items, name, &JsonValue::name);
         if (given == patch.items.end()) {
             patch.items.push_back(old);
@@ -46,6 +53,7 @@ void read_plan_patch(JsonValue& patch, const JsonValue& current, FaultList& faul
             JsonValue merged = old;
             merge_patch(merged, *given);
             if (name == "quota") drop_unused_calendar_parts(merged, *given, old);
+            if (name == "namedLimits") drop_unused_limit_parts(merged, *given, old);
             *given = std::move(merged);
         }
     }

@@ -7,6 +7,7 @@
 #include "http/wire/message.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/read_watch.hpp"
+#include "ledger/policy/named_terms.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/web_origin.hpp"
@@ -88,6 +89,7 @@ Result<void, Rejection> check_portal_terms(const AdminDoor& door, const Workspac
     if (workspace.document.require_customer) return Rejection{Refusal::customer_required, "/owner"};
     if (!bounds.plan.empty() && !workspace.plans.find_live(bounds.plan))
         return Rejection{Refusal::unknown_plan, "/plan", {bounds.plan}};
+    TRY(require_plan_for_keys(workspace.plans, bounds.plan));
     if (!bounds.account) return {};
     const auto named = door.past().key_at(*bounds.account, door.tables().applied());
     if (!named || !named->state.is_account() || is_shared_account(named->state) ||
@@ -124,28 +126,32 @@ void write_environments(JsonWriter& writer, const WorkspaceDocument& workspace,
     if (!free_names.empty()) write_texts(writer.key("freeEnvironments"), free_names);
 }
 
-// What the customer may give a key: of the workspace's scopes those that the session covers, or
-// where the workspace lists none, what the session names.
-void write_scopes(JsonWriter& writer, const WorkspaceDocument& workspace,
-                  const OwnerBounds& bounds) {
+// What the customer may give a key: of the workspace's scopes those that the session and the plan
+// cover, or where the workspace lists none, what those two name.
+void write_scopes(JsonWriter& writer, const WorkspaceDocument& workspace, const OwnerBounds& bounds,
+                  const KeyState& planned) {
+    const bool is_capped = !is_within_scope_limits(planned, workspace, "*");
     writer.key("scopes").begin_array();
     for (const ScopeEntry& scope : workspace.scopes) {
         if (!bounds.scopes.empty() && !covers(bounds.scopes, scope.name)) continue;
+        if (!is_within_scope_limits(planned, workspace, scope.name)) continue;
         writer.begin_object().field("name", scope.name);
         writer.field("description", scope.description).end_object();
     }
     if (workspace.scopes.empty()) {
-        for (const std::string& scope : bounds.scopes)
+        std::vector<std::string> named = bounds.scopes;
+        if (named.empty() && is_capped) named = {"*"};
+        for (const std::string& scope : within_scope_limits(planned, workspace, named))
             writer.begin_object().field("name", scope).field("description", "").end_object();
     }
     writer.end_array();
     const bool grants_all = workspace.empty_scopes == EmptyScopes::all;
-    writer.field("fullAccess", grants_all && bounds.scopes.empty());
+    writer.field("fullAccess", grants_all && bounds.scopes.empty() && !is_capped);
     if (grants_all) writer.field("emptyScopes", "all");
 }
 
 void write_resources(JsonWriter& writer, const WorkspaceDocument& workspace,
-                     const PortalSession& session) {
+                     const PortalSession& session, const KeyState& planned) {
     const auto& resources = session.bounds.resources;
     writer.key("resources");
     if (resources.empty()) {
@@ -161,8 +167,8 @@ void write_resources(JsonWriter& writer, const WorkspaceDocument& workspace,
         writer.begin_object().field("kind", resources[i]->kind).field("id", resources[i]->id);
         if (const auto* limit = scope_limit(workspace, resources[i])) {
             const auto& offered = session.bounds.scopes;
-            write_texts(writer.key("scopes"),
-                        offered.empty() ? *limit : common_scopes(*limit, offered));
+            const auto both = offered.empty() ? *limit : common_scopes(*limit, offered);
+            write_texts(writer.key("scopes"), within_scope_limits(planned, workspace, both));
         }
         writer.field("label", session.labels[i]).end_object();
     }
@@ -185,6 +191,8 @@ PortalSettings portal_within(const WorkspaceDocument& workspace, const OwnerBoun
 
 std::string document_of(const PortalSession& session, const WorkspaceDocument& workspace,
                         const PortalMeters& meters) {
+    KeyState planned;  // stands for the session's next key
+    planned.plan.scopes = meters.scope_cap();
     const OwnerBounds& bounds = session.bounds;
     std::string body;
     JsonWriter writer(body);
@@ -198,8 +206,8 @@ std::string document_of(const PortalSession& session, const WorkspaceDocument& w
     if (bounds.may_set_origins) writer.value("origins");
     writer.end_array();
     write_environments(writer, workspace, bounds);
-    write_scopes(writer, workspace, bounds);
-    write_resources(writer, workspace, session);
+    write_scopes(writer, workspace, bounds, planned);
+    write_resources(writer, workspace, session, planned);
     writer.field("keysMax", bounds.keys_max).field("locale", unless_empty(session.locale));
     write_portal_page(writer, portal_within(workspace, bounds));
     meters.write(writer);
@@ -244,6 +252,9 @@ Handled PortalHandlers::open_now(Exchange& exchange, const Caller& caller) const
     // Keys of administrators have no customers.
     if (slug == system_slug) allowed = Rejection{Refusal::beyond_authority};
     take_window_from_plan(*session, workspace->plans);
+    // Older nodes refuse a token with this right, and none of them reads a ledger with meters.
+    if (!customer || !is_sold_by_meter(workspace->document, customer->state))
+        session->bounds.may_set_caps = false;
     session->workspace = slug;
     session->by = caller.authority.key;
     session->revision = caller.authority.revision;

@@ -1,13 +1,17 @@
 #include "http/api/portal/portal_meters.hpp"
 
+#include "http/verify/key_document.hpp"
 #include "ledger/base/unicode.hpp"
+#include "ledger/inheritance/inheritance.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/statement_sums.hpp"
+#include "ledger/values/scope.hpp"
+#include "projections/export/statement_json.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/running_period.hpp"
+#include "projections/history/stored_keys.hpp"
 #include "projections/indexes/index_rows.hpp"
-#include "projections/statements/statement_search.hpp"
 #include "projections/tables/key_search.hpp"
 
 #include <algorithm>
@@ -21,33 +25,40 @@ bool has_meter(const KeyState& record) {
     return record.quota() || !record.settings.plan.empty();
 }
 
-// A session that names an account or resources is for one part of the owner's business.
-bool reaches_whole_environment(const OwnerBounds& bounds, const std::string& name) {
-    return !bounds.account &&
-           (bounds.resources.empty() ||
-            std::ranges::count(bounds.resources, std::optional<Resource>()) > 0) &&
-           (bounds.environments.empty() || std::ranges::count(bounds.environments, name) > 0);
+// The customer that `defaultPlan` would create has no bill yet.
+bool has_bill_in_reach(const WorkspaceDocument& workspace, const KeyState& customer,
+                       const OwnerBounds& bounds) {
+    return customer.id != KeyId{} && reaches_whole_bill(bounds, workspace);
 }
 
 }  // namespace
 
-std::optional<PastKey> portal_customer(const AdminDoor& door, const WorkspaceState& workspace,
-                                       const OwnerBounds& bounds) {
-    if (bounds.is_owner_erased) return {};
+std::optional<PastKey> stored_portal_customer(const AdminDoor& door,
+                                              const WorkspaceState& workspace,
+                                              const OwnerBounds& bounds) {
     const Tables& tables = door.tables();
     const WorkspaceEntry& entry = tables.workspace(workspace.document.slug);
     const ReadGuard reading = tables.read();
+    const KeyEntry* found = tables.find_customer(entry, bounds.owner);
+    if (!found || bounds.is_owner_erased) return {};
     PastKey customer;
-    if (const KeyEntry* found = tables.find_customer(entry, bounds.owner)) {
-        customer.state = found->state();
-        customer.use = found->use();
-        anticipate_next_plan(customer.state, customer.use, workspace.plans, door.now(),
-                             tables.formats()->agreed);
-        return customer;
-    }
-    if (workspace.document.default_plan.empty()) return {};
+    customer.state = found->state();
+    customer.use = found->use();
+    anticipate_next_plan(customer.state, customer.use, workspace.plans, door.now(),
+                         tables.formats()->agreed);
+    return customer;
+}
+
+std::optional<PastKey> portal_customer(const AdminDoor& door, const WorkspaceState& workspace,
+                                       const OwnerBounds& bounds) {
+    if (auto stored = stored_portal_customer(door, workspace, bounds)) return stored;
+    if (bounds.is_owner_erased || workspace.document.default_plan.empty()) return {};
+    const Tables& tables = door.tables();
+    const WorkspaceEntry& entry = tables.workspace(workspace.document.slug);
+    const ReadGuard reading = tables.read();
     for (const std::size_t place : places_with(tables, entry, owner_term(bounds.owner)))
         if (tidied(entry.keys[place]->state().settings.owner) == bounds.owner) return {};
+    PastKey customer;
     customer.state.origin = Origin::account;
     customer.state.settings.plan = workspace.document.default_plan;
     customer.state.settings.customer_since = door.now();
@@ -55,15 +66,63 @@ std::optional<PastKey> portal_customer(const AdminDoor& door, const WorkspaceSta
     return customer;
 }
 
+bool shows_statements(const WorkspaceDocument& workspace, const KeyState& customer,
+                      const OwnerBounds& bounds) {
+    const std::optional<bool> chosen =
+        workspace.portal ? workspace.portal->statements : std::nullopt;
+    return chosen.value_or(is_sold_by_meter(workspace, customer)) &&
+           has_bill_in_reach(workspace, customer, bounds);
+}
+
+std::vector<FoundStatement> portal_statements(const AdminDoor& door, const KeyState& customer,
+                                              StatementQuestion::Kind kind) {
+    std::vector<FoundStatement> found;
+    OpenBooks* open_books = door.history().books();
+    if (!open_books || !open_books->has_caught_up()) return found;
+    const Timestamp now = door.now();
+    const StatementQuestion question{.workspace = customer.workspace,
+                                     .customer = customer.id,
+                                     .kind = kind,
+                                     .time = now,
+                                     .now = now};
+    open_books->view(question.workspace, [&](const OpenBooks::View& books) {
+        StatementSearch search(door.history().log(), door.tables(), question, books);
+        if (search.go_on(books)) found = search.found();
+    });
+    return found;
+}
+
+void write_portal_split(JsonWriter& writer, const BookedUnits& units) {
+    writer.field("fromPlan", units_from_plan(units)).field("fromCredits", units.from_credits);
+    writer.field("overage", units.overage);
+}
+
+std::string_view portal_plan_name(const Plans& plans, const std::string& slug) {
+    const Plan* plan = plans.find(slug);
+    return plan && !plan->terms.name.empty() ? plan->terms.name : slug;
+}
+
 bool PortalMeters::read_more() {
-    const OwnerBounds& bounds = *session_.bound_owner;
-    if (bounds.is_owner_erased) return false;
+    if (session_.bound_owner->is_owner_erased) return false;
     if (!unread_) read_paid();
+    if (read_records()) return true;
+    if (!owned_) return false;
+    std::ranges::sort(owned_->keys, {}, &KeyState::created_seq);
+    const StoredKeys records(door_.tables(), &door_.history());
+    inherited_cap_ =
+        SharedList(inherited_scope_limit(records, workspace_, session_, *owned_, door_.now()));
+    return false;
+}
+
+bool PortalMeters::read_records() {
+    const OwnerBounds& bounds = *session_.bound_owner;
     const Tables& tables = door_.tables();
     const WorkspaceEntry& entry = tables.workspace(workspace_.document.slug);
     const ReadGuard reading = tables.read();
     if (!unread_) {
         unread_ = places_with(tables, entry, owner_term(bounds.owner));
+        const auto has_cap = [](const Plan& plan) { return plan.terms.scopes.has_value(); };
+        if (!customer_ && std::ranges::any_of(workspace_.plans.all(), has_cap)) owned_.emplace();
         if (const auto account = metered_account(bounds.account))
             of_accounts_.emplace(account->id, Users{});
     }
@@ -76,25 +135,14 @@ bool PortalMeters::read_more() {
 
 // Customers revoke leaked keys on this page, so it does without books that are behind or damaged.
 void PortalMeters::read_paid() {
-    OpenBooks* open_books = door_.history().books();
-    if (!open_books || !open_books->has_caught_up()) return;
-    // Without a quota, a session learns nothing of what the keys beyond its bounds have used.
-    if (!customer_ || !customer_->state.quota()) return;
+    if (!customer_) return;
+    const KeyState& customer = customer_->state;
+    // With neither, a session learns nothing of what the keys beyond its bounds have used.
+    if (!customer.quota() && !is_sold_by_meter(workspace_.document, customer)) return;
     // The statement says more than the balance, which may be that of one day.
-    for (const Environment& one : workspace_.document.environments)
-        if (!one.is_free && !reaches_whole_environment(*session_.bound_owner, one.name)) return;
-    const Timestamp now = door_.now();
-    const StatementQuestion question{.workspace = workspace_.document.slug,
-                                     .customer = customer_->state.id,
-                                     .kind = StatementQuestion::Kind::at_time,
-                                     .time = now,
-                                     .now = now};
-    open_books->view(question.workspace, [&](const OpenBooks::View& books) {
-        StatementSearch search(door_.history().log(), door_.tables(), question, books);
-        if (!search.go_on(books) || search.found().empty()) return;
-        const Statement& statement = search.found().front().statement;
-        if (statement.plan_since) paid_ = total_of_lines(statement.sums).used();
-    });
+    if (!has_bill_in_reach(workspace_.document, customer, *session_.bound_owner)) return;
+    auto found = portal_statements(door_, customer, StatementQuestion::Kind::at_time);
+    if (!found.empty()) current_ = std::move(found.front().statement);
 }
 
 std::optional<KeyState> PortalMeters::metered_account(const std::optional<KeyId>& id) const {
@@ -109,6 +157,8 @@ std::optional<KeyState> PortalMeters::metered_account(const std::optional<KeyId>
 
 void PortalMeters::add(const KeyState& record) {
     const OwnerBounds& bounds = *session_.bound_owner;
+    if (owned_ && tidied(record.settings.owner) == bounds.owner)
+        (record.is_account() ? owned_->accounts : owned_->keys).push_back(record);
     if (record.is_account()) {
         const bool is_in_reach = reaches_whole_environment(bounds, record.environment);
         if (is_in_reach && tidied(record.settings.owner) == bounds.owner &&
@@ -126,7 +176,7 @@ void PortalMeters::add(const KeyState& record) {
     };
     if (customer_) {
         join(of_customer_);
-        if (terms.quota && !customer_->state.quota()) join(of_keys_[record.id]);
+        if (terms.quota() && !customer_->state.quota()) join(of_keys_[record.id]);
         return;
     }
     const std::optional<KeyState> account = metered_account(record.settings.account);
@@ -136,23 +186,57 @@ void PortalMeters::add(const KeyState& record) {
         join(of_keys_[record.id]);
 }
 
-std::string_view PortalMeters::plan_name(const std::string& slug) const {
-    const Plan* plan = workspace_.plans.find(slug);
-    return plan && !plan->terms.name.empty() ? plan->terms.name : slug;
+void PortalMeters::write_billing(JsonWriter& writer) const {
+    const OwnerBounds& bounds = *session_.bound_owner;
+    KeyState customer = customer_->state;
+    customer.plan.scopes = {};  // they may lie beyond the session's
+    write_named_terms(writer, customer, customer_->use, door_.now());
+    if (!has_bill_in_reach(workspace_.document, customer, bounds)) return;
+    write_statement_meters(writer, current_);
+    if (shows_statements(workspace_.document, customer, bounds)) writer.field("statements", true);
+    const auto has_overage = [](const NamedLimit& one) { return one.is_main && one.overage > 0; };
+    if (!bounds.may_set_caps || std::ranges::none_of(customer.named_limits(), has_overage)) return;
+    writer.key("caps").begin_array();
+    for (const NamedLimit& limit : customer.named_limits()) {
+        if (!has_overage(limit)) continue;
+        write_overage(writer.begin_object().field("meter", limit.meter).key("most"), limit.overage);
+        if (const MeterAmount* cap = find_amount_on(customer.settings.overage_caps, limit.meter))
+            writer.field("cap", cap->units);
+        writer.end_object();
+    }
+    writer.end_array();
+}
+
+void PortalMeters::write_withheld_scopes(JsonWriter& writer) const {
+    const std::vector<std::string>* allowed = customer_->state.plan.scopes.get();
+    if (!allowed) return;
+    const std::vector<std::string>& bounds = session_.bound_owner->scopes;
+    std::vector<std::string> withheld;
+    if (workspace_.document.scopes.empty()) withheld = bounds;
+    for (const ScopeEntry& scope : workspace_.document.scopes)
+        if (bounds.empty() || covers(bounds, scope.name)) withheld.push_back(scope.name);
+    std::erase_if(withheld, [&](const std::string& scope) {
+        return !common_scopes(*allowed, std::vector{scope}).empty();
+    });
+    if (!withheld.empty()) write_texts(writer.key("withheldScopes"), withheld);
 }
 
 void PortalMeters::write_customer(JsonWriter& writer) const {
     const KeyState& customer = customer_->state;
     const KeySettings& settings = customer.settings;
     writer.begin_object().field("status", to_text(KeyTerms(customer).status(door_.now())));
-    write_text_or_null(writer.key("plan"), plan_name(settings.plan));
-    write_text_or_null(writer.key("nextPlan"), plan_name(settings.next_plan));
+    write_text_or_null(writer.key("plan"), portal_plan_name(workspace_.plans, settings.plan));
+    write_text_or_null(writer.key("nextPlan"),
+                       portal_plan_name(workspace_.plans, settings.next_plan));
     writer.field("nextPlanAt", settings.next_plan_at).field("expiresAt", settings.expires_at);
     write_rate_limit(writer.key("keyRateLimit"), customer.plan.key_rate_limit);
+    write_billing(writer);
+    write_withheld_scopes(writer);
     writer.key("paid");
-    if (paid_) {
-        writer.begin_object().field("fromPlan", units_from_plan(*paid_));
-        writer.field("fromCredits", paid_->from_credits).field("overage", paid_->overage);
+    const auto on_cost = limits_on(customer.named_limits(), cost_meter);
+    if (current_.plan_since &&
+        (customer.quota() || std::ranges::any_of(on_cost, &NamedLimit::is_main))) {
+        write_portal_split(writer.begin_object(), total_of_lines(current_.sums).used());
         writer.end_object();
     } else {
         writer.value(nullptr);
@@ -166,7 +250,8 @@ void PortalMeters::write_customer(JsonWriter& writer) const {
 
 void PortalMeters::write_meter(JsonWriter& writer, const PastKey& found, const Users& users) const {
     const KeyState& record = found.state;
-    write_text_or_null(writer.begin_object().key("plan"), plan_name(record.settings.plan));
+    write_text_or_null(writer.begin_object().key("plan"),
+                       portal_plan_name(workspace_.plans, record.settings.plan));
     write_quota_state(writer.key("quota"), record, found.use, door_.now());
     write_rate_limit(writer.key("rateLimit"), record.rate_limit());
     writer.field("suspended", record.suspended_at.has_value()).field("keys", users.count);

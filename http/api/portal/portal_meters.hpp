@@ -3,7 +3,8 @@
 
 #include "http/door/admin_door.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/rules/statement_facts.hpp"
+#include "ledger/policy/owner_bounds.hpp"
+#include "projections/statements/statement_search.hpp"
 
 #include <cstddef>
 #include <map>
@@ -14,10 +15,26 @@
 
 namespace keyledger { inline namespace http {
 
-// The owner's customer as of now, or the one that `defaultPlan` would create with their first key.
+// The owner's customer as of now.
+std::optional<PastKey> stored_portal_customer(const AdminDoor& door,
+                                              const WorkspaceState& workspace,
+                                              const OwnerBounds& bounds);
+// The same, or the one that `defaultPlan` would create with their first key.
 // If the workspace has a default plan, call index_owners() first.
 std::optional<PastKey> portal_customer(const AdminDoor& door, const WorkspaceState& workspace,
                                        const OwnerBounds& bounds);
+
+inline bool is_sold_by_meter(const WorkspaceDocument& workspace, const KeyState& customer) {
+    return !workspace.meters.empty() || !customer.named_limits().empty();
+}
+bool shows_statements(const WorkspaceDocument& workspace, const KeyState& customer,
+                      const OwnerBounds& bounds);
+// The current statement, or the newest of all. Empty if the books are behind or damaged. It runs on
+// the history thread.
+std::vector<FoundStatement> portal_statements(const AdminDoor& door, const KeyState& customer,
+                                              StatementQuestion::Kind kind);
+void write_portal_split(JsonWriter& writer, const BookedUnits& units);
+std::string_view portal_plan_name(const Plans& plans, const std::string& slug);
 
 // A meter stands for an account, or for a key whose account has no quota. The arguments outlive it.
 class PortalMeters {
@@ -32,6 +49,10 @@ public:
     bool read_more();
     // Writes `customer`, `meters` and `metersTotal`, but no ID, name or metadata of an account.
     void write(JsonWriter& writer) const;
+    // What plans will allow the session's next key, once all records are read.
+    const SharedList<std::string>& scope_cap() const {
+        return customer_ ? customer_->state.plan.scopes : inherited_cap_;
+    }
 
 private:
     // The visible keys that draw on one meter.
@@ -42,20 +63,24 @@ private:
     using Meters = std::map<KeyId, Users>;
 
     void read_paid();
+    bool read_records();
     void add(const KeyState& record);
     std::optional<KeyState> metered_account(const std::optional<KeyId>& id) const;
     void write_meter(JsonWriter& writer, const PastKey& found, const Users& users) const;
     void write_customer(JsonWriter& writer) const;
-    std::string_view plan_name(const std::string& slug) const;
+    void write_billing(JsonWriter& writer) const;
+    void write_withheld_scopes(JsonWriter& writer) const;
 
     const AdminDoor& door_;
     const Authority& session_;
     const WorkspaceState& workspace_;
     std::optional<PastKey> customer_;
-    std::optional<BookedUnits> paid_;  // in the customer's current period
+    Statement current_;  // empty unless the session may see it
     Users of_customer_;
     std::optional<std::vector<std::size_t>> unread_;  // places in the workspace
     Meters of_accounts_, of_keys_;
+    std::optional<OwnerRecords> owned_;  // only if they can pass on a cap
+    SharedList<std::string> inherited_cap_;
 };
 
 }}  // namespace keyledger::http

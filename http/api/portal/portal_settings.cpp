@@ -46,6 +46,7 @@ void read_portal_members(Members& members, PortalSettings& portal) {
     });
     portal.max_grace = members.optional("maxGrace").duration({}, portal_grace_max);
     if (portal.max_grace == Duration{}) portal.max_grace.reset();
+    if (const JsonField shown = members.optional("statements")) portal.statements = shown.boolean();
     portal.brand = read_brand(members.optional("brand"));
 }
 

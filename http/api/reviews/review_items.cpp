@@ -3,6 +3,7 @@
 #include "http/api/reviews/review_handlers.hpp"
 #include "http/door/paging.hpp"
 #include "http/verify/key_document.hpp"
+#include "ledger/rules/key_scopes.hpp"
 #include "projections/export/review_json.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/limited_checks.hpp"
@@ -77,8 +78,9 @@ private:
         KeyState key = current->state;
         current->account_standing.impose_on(key);
         write_reviewed_key(writer_.begin_object(), shown->state);
-        if (shown->state.settings.resource)
-            write_limit(shown->state, is_kept ? item.decided_seq : no_end);
+        KeyState capped = shown->state;
+        shown->account_standing.limit_scopes_of(capped);
+        if (may_have_scope_limit(capped)) write_limit(capped, is_kept ? item.decided_seq : no_end);
         write_effective_access(writer_, access->effective());
         const std::uint64_t decided_seq = outcome == ReviewOutcome::pending ? 0 : item.decided_seq;
         if (decided_seq != item.decided_seq) writer_.field("reopened", true);

@@ -8,6 +8,7 @@ namespace keyledger { inline namespace http {
 StatementWriter::StatementWriter(const WorkspaceDocument& workspace) {
     for (const Environment& environment : workspace.environments)
         environments_.push_back(environment.name);
+    for (const Meter& meter : workspace.meters) meters_.push_back(meter.name);
 }
 
 void StatementWriter::add(std::string& out, const FoundStatement& found) {
@@ -35,6 +36,7 @@ void StatementWriter::finish(std::string& out, std::uint64_t seq,
     out += "\n],";
     JsonWriter writer(out);
     write_texts(writer.key("environments"), environments_);
+    if (!meters_.empty()) write_texts(writer.key("meters"), meters_);
     if (ended_until) writer.field("endedUntil", *ended_until);
     writer.field("seq", seq).field("count", count_).end_object();
     out += '\n';

@@ -19,7 +19,7 @@ public:
     void finish(std::string& out, std::uint64_t seq, std::optional<Timestamp> ended_until) const;
 
 private:
-    std::vector<std::string> environments_;
+    std::vector<std::string> environments_, meters_;
     std::uint64_t count_ = 0;
 };
 

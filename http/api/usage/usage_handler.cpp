@@ -5,10 +5,12 @@
 #include "http/api/usage/usage_request.hpp"
 #include "http/door/paging.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/rules/statement_sums.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/use_groups.hpp"
 #include "projections/tables/key_search.hpp"
 #include "projections/usage/account_usage.hpp"
+#include "projections/usage/units_reading.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -77,7 +79,27 @@ std::optional<Timestamp> begin_of_details(const AdminDoor& door, const UsageQues
     return before;
 }
 
-void write_buckets(ListWriter& list, const Buckets& buckets, const Page& page) {
+void write_meter_sums(JsonWriter& writer, const MeterSums& sums) {
+    if (sums.empty()) return;
+    writer.key("meters").begin_object();
+    for (const auto& [meter, units] : sums) writer.field(meter, units);
+    writer.end_object();
+}
+
+// Adds the buckets that have nothing but meters.
+std::map<Timestamp, MeterSums> read_meter_usage(const AdminDoor& door, const KeyId& key,
+                                                const UsageQuestion& question, Buckets& buckets) {
+    const LogBefore past(door.history().log(), door.tables(), door.tables().applied() + 1);
+    auto meters = find_meter_usage(past, key, question.width, question.since, question.until);
+    if (meters.empty()) return meters;
+    std::map<Timestamp, UsageCounts> all(buckets.begin(), buckets.end());
+    for (const auto& [start, sums] : meters) all.try_emplace(start);
+    buckets.assign(all.begin(), all.end());
+    return meters;
+}
+
+void write_buckets(ListWriter& list, const Buckets& buckets, const Page& page,
+                   const std::map<Timestamp, MeterSums>& meters = {}) {
     const auto is_before = [](const auto& bucket, std::uint64_t position) {
         return seconds_of(bucket.first) < position;
     };
@@ -86,6 +108,7 @@ void write_buckets(ListWriter& list, const Buckets& buckets, const Page& page) {
     for (std::size_t shown = 0; next != buckets.end() && shown < page.limit; ++next, ++shown) {
         writer.begin_object().field("start", next->first);
         write_usage_members(writer, next->second);
+        if (meters.contains(next->first)) write_meter_sums(writer, meters.at(next->first));
         writer.end_object();
     }
     list.next_cursor(next != buckets.end() ? std::optional(seconds_of(next->first)) : std::nullopt);
@@ -166,6 +189,7 @@ asio::awaitable<Handled> show_usage(AdminDoor& door, Exchange& exchange, KeyId k
     question.grouping = read_grouping(query);
     if (query.has_faults()) co_return query.faults();
     Buckets buckets;
+    std::map<Timestamp, MeterSums> meters;
     std::optional<PastKey> past;
     const KeyEntry* const account = entry_if_account(door.tables(), key);
     if (account) {
@@ -177,6 +201,7 @@ asio::awaitable<Handled> show_usage(AdminDoor& door, Exchange& exchange, KeyId k
             buckets = door.history().usage(key, question.width, question.since, question.until,
                                            std::numeric_limits<std::size_t>::max());
         }
+        meters = read_meter_usage(door, key, question, buckets);
         past = door.past().key_at(key, door.tables().applied());
     };
     co_await door.history_thread().once(find);
@@ -191,10 +216,14 @@ asio::awaitable<Handled> show_usage(AdminDoor& door, Exchange& exchange, KeyId k
     list.head().field("keyId", std::string_view(to_text(key)));
     list.head().field("lastUsedAt", past ? past->use.last_used_at : std::nullopt);
     list.head().field("detailsFrom", begin_of_details(door, question));
-    write_buckets(list, buckets, question.page);
+    write_buckets(list, buckets, question.page, meters);
     UsageCounts sum;
     for (const auto& [start, counts] : buckets) sum.add(counts);
     write_usage_members(list.members(), sum);
+    MeterSums of_meters;
+    for (const auto& [start, sums] : meters)
+        for (const auto& [meter, units] : sums) add_booked(of_meters[meter], units);
+    write_meter_sums(list.members(), of_meters);
     if (groups) write_groups(list.members(), *groups, *question.grouping, end_of_removed(door));
     co_return answer_json(exchange, 200, list.finish());
 }

@@ -2,6 +2,7 @@
 
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/unicode.hpp"
+#include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/lists/key_health.hpp"
@@ -38,13 +39,14 @@ RefusedSubject read_refused_subject(QueryReader& query) {
 void write_refusing_quota(JsonWriter& writer, const RefusalCause& cause) {
     const PastKey* payer = cause.now.of(cause.by);
     if (cause.code != Outcome::quota_exceeded || !payer || payer->state.revoked_at) return;
-    const auto& quota = payer->state.quota();
-    const auto share = quota_share_of(payer->state, payer->use, cause.now.at);
-    if (!quota || !share) return;
-    writer.key("quota").begin_object().field("used", share->used).field("total", share->total);
-    writer.field("remaining", quota_remaining(*quota, payer->use, cause.now.at));
-    writer.field("resetsAt", quota_resets_at(*quota, payer->use.quota_window, cause.now.at));
-    writer.end_object();
+    const Timestamp now = cause.now.at;
+    const std::optional<NamedLimit> quota = find_quota(payer->state, cause.exceeded);
+    if (!quota || quota->is_unlimited() || (payer->state.is_closed() && !quota->is_named())) return;
+    const QuotaShare share = quota_share_of(*quota, payer->use, now);
+    const QuotaStanding standing = standing_of(*quota, payer->use, now);
+    writer.key("quota").begin_object().field("used", share.used).field("total", share.total);
+    writer.field("remaining", standing.room(*quota));
+    writer.field("resetsAt", quota_resets_at(quota->allowance, standing.window, now)).end_object();
     if (!cause.heaviest) return;
     writer.key("heaviest").begin_object().field("keyId", to_text(cause.heaviest->key));
     write_text_or_null(writer.key("name"), cause.heaviest->name);
@@ -52,8 +54,8 @@ void write_refusing_quota(JsonWriter& writer, const RefusalCause& cause) {
 }
 
 void write_refusal_cause(JsonWriter& writer, const RefusalCause& cause) {
-    constexpr std::array<std::string_view, 5> refusers{"unknown", "key", "account", "secret",
-                                                       "derived_token"};
+    constexpr std::array<std::string_view, 6> refusers{"unknown", "key",           "account",
+                                                       "secret",  "derived_token", "plan"};
     writer.begin_object().field("code", to_text(cause.code));
     writer.field("by", refusers.at(static_cast<std::size_t>(cause.by)));
     writer.field("resolved", cause.is_resolved);
@@ -72,6 +74,7 @@ void write_refusal_cause(JsonWriter& writer, const RefusalCause& cause) {
     if (cause.rate_limit) write_rate_limit(writer.key("rateLimit"), cause.rate_limit);
     if (cause.account_rate_limit)
         write_rate_limit(writer.key("accountRateLimit"), cause.account_rate_limit);
+    if (!cause.exceeded.empty()) writer.field("exceeded", cause.exceeded);
     write_refusing_quota(writer, cause);
     writer.end_object();
 }

@@ -5,6 +5,7 @@
 #include "http/api/workspaces/token_from_body.hpp"
 #include "http/api/workspaces/workspace_document.hpp"
 #include "http/requests/common_fields.hpp"
+#include "http/requests/meter_fields.hpp"
 #include "http/requests/read_only.hpp"
 #include "http/verify/error_dialect.hpp"
 #include "http/wire/message.hpp"
@@ -138,6 +139,7 @@ void read_options(Members& members, WorkspaceDocument& document) {
         members.optional("suspendUnusedAfter").duration(unused_period_min, unused_period_max);
     document.default_plan = read_slug(members.optional("defaultPlan"));
     document.require_customer = members.optional("requireCustomer").boolean();
+    document.meters = read_meters(members.optional("meters"));
     document.token_from = read_token_from(members.optional("tokenFrom"));
     read_members(members.optional("derivedTokens"), [&](Members& options) {
         document.max_token_lifetime =
@@ -184,6 +186,15 @@ std::optional<std::uint64_t> take_what_was_read(JsonValue& body, const Workspace
     return revision;
 }
 
+// A client that doesn't know `portal.statements` must not reveal statements that are hidden.
+void keep_statements_choice(const JsonValue* portal, const WorkspaceDocument& before,
+                            WorkspaceDocument& after) {
+    if (!portal || portal->kind != JsonKind::object || portal->find("statements")) return;
+    if (!before.portal || !before.portal->statements.has_value()) return;
+    if (!after.portal) after.portal = PortalSettings{};
+    after.portal->statements = before.portal->statements;
+}
+
 bool is_token(std::string_view text) {
     const auto fits = [](char c) {
         const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
@@ -223,6 +234,9 @@ Parsed<WorkspaceBody> parse_workspace_replacement(std::string_view body,
             if (const JsonValue* slug = json.find(slug_field)) document.items.push_back(*slug);
             read_workspace(document, faults, into);
             into.document.slug = current.document.slug;
+            // A client that doesn't know `meters` must not make the checks fail that name them.
+            if (!json.find("meters")) into.document.meters = current.document.meters;
+            keep_statements_choice(json.find("portal"), current.document, into.document);
             keep_free_environments(document, current.document, into.document);
         });
 }

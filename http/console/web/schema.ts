@@ -119,6 +119,8 @@ export type Customer = {
   billingAnchor: string | null;
   quota: CustomerQuotaPatch | null;
   rateLimit: RateLimit | null;
+  namedLimits?: NamedLimitPatches;
+  overageCaps?: OverageCaps;
   metadata: Metadata;
   expiresAt: TimeOrNull;
   limits: CustomerLimits;
@@ -133,6 +135,13 @@ export type CustomerLimits = {
   rateLimit: RateLimit | null;
   keyRateLimit: RateLimit | null;
   quota: QuotaState | null;
+  namedLimits?: {
+    [key: string]: NamedLimitInForce;
+  };
+  meterCredits?: {
+    [key: string]: number;
+  };
+  scopes?: PlanScopes;
 };
 export type CustomerQuotaPatch = {
   limit?: number | null;
@@ -301,11 +310,14 @@ export type Explanation = {
   asOf: Seq;
   secretVersion: number;
   code: string;
+  spentMeters?: string[];
   rules: {
     rule: string;
     result: "passed" | "failed" | "not_reached" | "not_asked";
     detail: string | null;
     limit?: "quota" | "account-quota";
+    limitName?: string;
+    meter?: string;
     account?: KeyId;
     rateLimit?: RateLimit;
     quota?: Quota;
@@ -409,6 +421,10 @@ export type Key = {
   quotaOverride?: CustomerQuotaPatch;
   nextPlan?: Slug;
   nextPlanAt?: Time;
+  namedLimits?: {
+    [key: string]: NamedLimitPatch & NamedLimitUse;
+  };
+  overageCaps?: OverageCaps;
   limits?: LimitsInForce;
   allowedIps: string[];
   allowedOrigins?: string[];
@@ -492,6 +508,13 @@ export type LimitsInForce = {
   keyRateLimit?: RateLimit;
   quota: QuotaState | null;
   quotaFrom: string | null;
+  namedLimits?: {
+    [key: string]: NamedLimitInForce;
+  };
+  meterCredits?: {
+    [key: string]: number;
+  };
+  scopes?: PlanScopes;
   planRevision: number;
 };
 export type ListCounts = {
@@ -517,7 +540,63 @@ export type Locale = "en" | "es";
 export type Metadata = {
   [key: string]: unknown;
 } | null;
+export type Meter = {
+  scopes?: Scopes | null;
+};
+export type MeterName = string;
+export type MeterUnits = {
+  [key: string]: number;
+} | null;
 export type Name = string;
+export type NamedLimit = {
+  kind: "rate" | "quota";
+  meter: MeterName;
+  limit: number;
+  window: string;
+  per?: string | null;
+  except?: MeterName[] | null;
+  timeZone?: TimeZone;
+  anchor?: Anchor;
+  overdraft?: Overdraft;
+  overage?: Overage;
+};
+export type NamedLimitInForce = NamedLimit & NamedLimitUse;
+export type NamedLimitPatch = {
+  kind?: string | null;
+  meter?: MeterName | null;
+  limit?: number | null;
+  window?: string | null;
+  per?: string | null;
+  except?: MeterName[] | null;
+  timeZone?: TimeZone;
+  anchor?: Anchor;
+  overdraft?: Overdraft;
+  overage?: Overage;
+};
+export type NamedLimitPatches = {
+  [key: string]: NamedLimitPatch | null;
+} | null;
+export type NamedLimitState = {
+  limit: number;
+  remaining: number;
+  resetsAt: TimeOrNull;
+  credits?: number;
+  overage?: Overage;
+  overageUsed?: number;
+};
+export type NamedLimitStates = {
+  [key: string]: NamedLimitState;
+};
+export type NamedLimitUse = {
+  used?: number;
+  remaining?: number;
+  credits?: number;
+  overageUsed?: number;
+  resetsAt?: TimeOrNull;
+};
+export type NamedLimits = {
+  [key: string]: NamedLimit;
+} | null;
 export type NextCursor = string | null;
 export type NodeId = string;
 export type NoticeType = "api_key.created" | "api_key.updated" | "api_key.rotated"
@@ -539,6 +618,10 @@ export type OtherWayIn = {
   boundTo?: string[];
   unknown?: AccessDoubt;
 };
+export type Overage = number | string | null;
+export type OverageCaps = {
+  [key: string]: number | null;
+} | null;
 export type Overdraft = number | null;
 export type Plan = {
   slug: Slug;
@@ -547,12 +630,15 @@ export type Plan = {
   rateLimit: RateLimit | null;
   keyRateLimit?: RateLimit;
   quota: Quota | null;
+  namedLimits?: NamedLimits;
+  scopes?: PlanScopes;
   usedBy?: PlanUsers;
   revision: number;
   seq: Seq;
   createdAt: Time;
   changedAt: Time;
 };
+export type PlanScopes = Scope[] | null;
 export type PlanUsers = {
   keys: number;
   accounts: number;
@@ -579,6 +665,7 @@ export type PortalSettings = {
   origins?: string[] | null;
   texts?: PortalTexts | null;
   maxGrace?: Duration | null;
+  statements?: boolean | null;
   brand?: PortalBrand | null;
 };
 export type PortalTexts = {
@@ -611,11 +698,14 @@ export type Problem = {
     | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked" | "workload_blocked"
     | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger" | "caller_descends"
     | "ends_caller" | "not_an_administrator" | "webhook_name_taken" | "plan_not_found"
-    | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "plan_is_default"
-    | "customer_not_found" | "customer_required" | "customer_exists" | "customer_mismatch"
-    | "customer_differs" | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts"
-    | "account_shared" | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks"
-    | "unknown_account" | "is_account" | "no_quota" | "too_many_credits" | "no_credits"
+    | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "unknown_meter"
+    | "meter_in_use" | "name_reserved" | "too_many_limits" | "wrong_limit_kind" | "limit_incomplete"
+    | "limit_never_applies" | "overage_misplaced" | "cap_too_high" | "plan_for_customers"
+    | "plan_has_keys" | "plan_escaped" | "plan_is_default" | "customer_not_found"
+    | "customer_required" | "customer_exists" | "customer_mismatch" | "customer_differs"
+    | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts" | "account_shared"
+    | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks" | "unknown_account"
+    | "is_account" | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits"
     | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
     | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "quota_not_shared"
     | "receipt_expired" | "check_not_recorded";
@@ -653,6 +743,7 @@ export type QuotaShare = {
   used: number;
   total: number;
   percent: number;
+  limitName?: string;
 };
 export type QuotaState = {
   limit: number;
@@ -689,6 +780,8 @@ export type RefundResult = {
   refunded: number;
   quota: QuotaState | null;
   account?: RefundedAccount;
+  meters?: MeterUnits;
+  namedLimits?: NamedLimitStates;
 };
 export type RefundedAccount = {
   id: KeyId;
@@ -712,6 +805,7 @@ export type RefusalCause = {
   values: string[];
   rateLimit?: RateLimit;
   accountRateLimit?: RateLimit;
+  exceeded?: string;
   quota?: RefusingQuota;
   heaviest?: HeaviestKey;
 };
@@ -948,6 +1042,10 @@ export type Statement = {
   status?: CustomerStatus | null;
   plans?: StatementPlan[] | null;
   lines?: StatementLine[] | null;
+  meters?: {
+    [key: string]: StatementMeter;
+  };
+  meterLines?: StatementMeterLine[];
 };
 export type StatementLine = {
   plan: string | null;
@@ -961,9 +1059,26 @@ export type StatementLine = {
 export type StatementList = {
   items: Statement[];
   environments: string[];
+  meters?: string[];
   endedUntil?: Time;
   seq: number;
   count: number;
+};
+export type StatementMeter = {
+  cost: number;
+  fromPlan: number;
+  fromCredits: number;
+  overage: number;
+  adjustments?: number;
+};
+export type StatementMeterLine = {
+  meter: string;
+  plan: string | null;
+  adjustment: boolean;
+  cost: number;
+  fromPlan: number;
+  fromCredits: number;
+  overage: number;
 };
 export type StatementPlan = {
   plan: string | null;
@@ -1007,6 +1122,9 @@ export type UsageCounts = {
   cost: number;
   refunded?: number;
   excess?: number;
+  meters?: {
+    [key: string]: number;
+  };
   outcomes: {
     [key: string]: number;
   };
@@ -1097,6 +1215,9 @@ export type WorkspaceDocument = {
   suspendUnusedAfter?: Duration | null;
   derivedTokens?: DerivedTokenSettings | null;
   tokenFrom?: TokenLocation[] | null;
+  meters?: {
+    [key: string]: Meter;
+  } | null;
 };
 export type WorkspaceUsage = UsageCounts & {
   workspace: Slug;

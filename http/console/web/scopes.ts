@@ -41,7 +41,17 @@ export function limitedScopes(held: string[], emptyIsAll: boolean, limit?: strin
   return { of: withinLimit(!held.length && emptyIsAll ? ['*'] : held, limit), emptyIsAll: false };
 }
 
-export const scopesInForce = (
-  { scopes, resource }: Pick<Key, 'scopes' | 'resource'>,
+// `limitedTo` also knows the plans of the key and its customer.
+export function scopesInForce(
+  { scopes, resource, limitedTo }: Pick<Key, 'scopes' | 'resource' | 'limitedTo'>,
   workspace?: Workspace | null,
-) => limitedScopes(scopes, workspace?.emptyScopes === 'all', scopeLimit(workspace, resource?.kind));
+) {
+  const limit = limitedTo ?? scopeLimit(workspace, resource?.kind);
+  return limitedScopes(scopes, workspace?.emptyScopes === 'all', limit);
+}
+
+// Lists the key's scopes that its resource allows, but its plan doesn't.
+export const withheldFrom = ({ scopes, limitedTo }: Key, ofResource?: string[]): string =>
+  withinLimit(scopes, ofResource)
+    .filter((one) => !withinLimit([one], limitedTo).length)
+    .join(', ');

@@ -12,6 +12,7 @@ gc.set_threshold(100_000)  # each collection walks the whole description
 
 numbers = itertools.count()
 EXAMPLE = "order-42"
+PAID = "X-Keyledger-Paid"
 KEY_READS = (
     "/v1/keys/{id}",
     "/v1/workspaces/{workspace}/keys",
@@ -57,6 +58,17 @@ def pin_limits(body):
         quota.update(window="month", anchor=17)
 
 
+def pin_meters(body):
+    """Nor which meters exist, or which fields suit the kind of a named limit."""
+    if body.get("meters"):
+        body["meters"] = {"emails": next(iter(body["meters"].values()))}
+    if body.get("meter"):
+        body["meter"] = "emails"
+    if body.get("namedLimits"):
+        limit = {"kind": "quota", "meter": "checks", "limit": 9, "window": "never", "overage": 1}
+        body["namedLimits"] = {next(iter(body["namedLimits"])): limit}
+
+
 def pin_list(query):
     """No schema can say that a cursor has one order, or which parameters exclude `asOf`."""
     is_sorted = query.get("order", "oldest") not in ("oldest", "newest")
@@ -81,6 +93,7 @@ def before_call(context, case, kwargs):
         pin_url(case.body)
     if case.meta.generation.mode.is_positive and isinstance(case.body, dict):
         pin_limits(case.body)
+        pin_meters(case.body)
     if case.meta.generation.mode.is_positive and case.path in KEY_READS:
         pin_list(case.query or {})
     # `endedAfter` excludes `period`, and `owners` excludes paging.
@@ -96,6 +109,9 @@ def before_call(context, case, kwargs):
     # `derived` excludes `secret`, which schemathesis.toml sets.
     if case.meta.generation.mode.is_positive and case.path == "/v1/keys/{id}/explanation":
         (case.query or {}).pop("derived", None)
+    # Schemathesis puts only letters and digits into headers, and so sends "0" for this pattern.
+    if case.meta.generation.mode.is_positive and PAID in (case.headers or {}):
+        case.headers[PAID] = f"{os.environ['KEYLEDGER_KEY']} 1 emails=3"
     # No call is a repeat: the same key with another body would be refused for that alone.
     if (case.headers or {}).get("Idempotency-Key") == EXAMPLE:
         case.headers["Idempotency-Key"] = f"{EXAMPLE}-{next(numbers)}"

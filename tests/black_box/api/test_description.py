@@ -89,6 +89,7 @@ class Description(LedgerCase):
             # Only a change by a person or workload has `identity`, and no key here is unused
             # or a customer's.
             expected = set(self.members(members["data"])) - {"identity", "suspendedFor", "customer"}
+            expected -= {"limitName", "meter", "overage"}  # only for a customer's named quota
             self.assertEqual(set(message.json["data"]), expected)
 
 
@@ -102,7 +103,7 @@ class Schemathesis(LedgerCase):
         super().setUpClass()
         subprocess.run([ROOT / "tools" / "python-tools", "schemathesis"], check=True)
         case = cls("workspace")
-        case.workspace(slug="acme")
+        case.workspace(slug="acme", meters={"emails": {}})
         receiver = Receiver()
         cls.addClassCleanup(receiver.close)
 

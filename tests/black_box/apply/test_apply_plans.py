@@ -71,7 +71,7 @@ class Plans(ApplyCase):
             ({"workspace": "system"}, r":\d+: workspace"),
             ({"slug": "Pro Plus"}, r":\d+: slug"),
             ({"slug": "new"}, "already defined"),
-            ({"scopes": []}, r":\d+: scopes"),
+            ({"price": 5}, r":\d+: price"),
             ({"quota": {"limit": 1, "window": "month", "anchor": 32}}, "quota.anchor"),
             ({"quota": {"limit": 1, "window": "day", "timeZone": "Mars"}}, "quota.timeZone"),
             ({"quota": {"limit": 1, "lease": True}}, "quota"),

@@ -18,6 +18,7 @@ GROUPS = ("red", "green", "blue")
 ROLES = (["*"], ["keys:*"], ["keys:read"], ["keys:write"], ["cluster:read", "portal:write"])
 CUSTOMER_SCOPES = ("leads:read", "leads:write")
 CUSTOMER_ROLES = (["*"], ["leads:*"], ["leads:read"], [])
+PLANS = ("small", "large")
 AGENTS = ("agent/1", "agent/2")
 
 
@@ -53,6 +54,9 @@ class World:
         self.pick = self.random.choice
         self.home, self.other = case.workspace(**DERIVING), case.workspace()
         self.base = f"/v1/workspaces/{self.home}"
+        self.pick_term = random.Random(seed).choice  # leaves the other choices of a seed alone
+        for slug in PLANS:
+            case.expect(self.root.post(f"{self.base}/plans", {"slug": slug}), 201)
         self.probes = {("keys:read", "workspace/system"): ("GET", "/v1/workloads", None)}
         for slug in (self.home, self.other):
             base, key = f"/v1/workspaces/{slug}", f"/v1/keys/{case.key(slug).id}"
@@ -159,6 +163,13 @@ class World:
             action = self.pick(("suspend", "resume", "resume", "close"))
             self.attempt("POST", f"{self.base}/customers/{one.holder}:{action}", {})
 
+    def change_plans(self) -> None:
+        scopes = self.pick_term((None, None, *CUSTOMER_ROLES))
+        self.attempt("PATCH", f"{self.base}/plans/{self.pick_term(PLANS)}", {"scopes": scopes})
+        for one in self.all("customer key"):
+            path = self.pick_term((f"{self.base}/customers/{one.holder}", f"/v1/keys/{one.id}"))
+            self.attempt("PATCH", path, {"plan": self.pick_term((None, None, *PLANS))})
+
     def keep_session(self, token, holder):
         session = self.case.expect(self.root.get("/v1/me", token=token))
         self.add("session", session["id"], token, holder)
@@ -227,6 +238,7 @@ class World:
         self.random.shuffle(changes)
         for change in changes:
             change()
+        self.change_plans()
         return self.observe()
 
     def abilities(self, token):

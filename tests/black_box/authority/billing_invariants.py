@@ -58,7 +58,7 @@ def refund(model: Model, step: Step, read: Callable[[str], dict]) -> Iterator[st
     key = model.keys[step.answer.json["keyId"]]
     if key["workspace"] == SYSTEM or step.power.workspace not in (None, key["workspace"]):
         yield f"the {step.caller.kind} refunds a key outside its bounds"
-    if step.refunded > step.request.body["cost"]:
+    if step.refunded > step.request.body.get("cost", 0):
         yield "a refund gives back more than it was asked to"
     for counted in filter(None, (key["id"], key.get("account"))):
         used = read(f"/v1/keys/{counted}/usage?bucket=1d&since=-300d")["cost"]

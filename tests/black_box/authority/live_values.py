@@ -71,6 +71,8 @@ class LiveValues:
         """How often an optional field is sent; None if it is like any other."""
         if (self.operation.id, name) == ("importKeys", "digest"):
             return 1
+        if name == "cost" and self.operation.id.startswith(("charge", "refund")):
+            return 1  # it is optional only beside `meters`
         if name == "owners":
             return 0.95
         if name == "anchor" and self.window not in ANCHORS:

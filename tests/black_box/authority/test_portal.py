@@ -143,6 +143,8 @@ class Portal(LedgerCase):
             "post /v1/keys/{}:revoke",
             "get /v1/keys/{}/usage",
             "get /v1/session",
+            "get /v1/statements",
+            "patch /v1/customer",
         }
         marked = {
             f"{method} {pattern}"

@@ -213,6 +213,22 @@ class BringBack(RestoreCase):
         self.assertEqual([self.code(key.token) for _ in range(2)], ["valid", "quota_exceeded"])
         self.assertIsNone(self.holder(admin.token))
 
+    def test_customers_get_their_own_named_limits_and_lower_caps_again(self) -> None:
+        self.expect(self.root.patch(self.path, {"meters": {"emails": {}, "texts": {}}}))
+        self.customer("ada", overageCaps={"emails": 9, "texts": 9})
+        self.back_up()
+        self.customer("ada", overageCaps={"emails": 0, "texts": 20, "cost": 3})
+        own = {"all": {"kind": "quota", "meter": "emails", "limit": 5, "window": "never"}}
+        self.customer("bob", namedLimits=own, overageCaps={"emails": 1})
+        key = self.key(self.home, owner="bob")
+        self.restore()
+        for _ in range(2):
+            self.compare(*BRING_BACK)
+        ada, bob = (self.root.get(f"{self.path}/customers/{one}").json for one in ("ada", "bob"))
+        self.assertEqual(ada["overageCaps"], {"emails": 0, "texts": 9, "cost": 3})
+        self.assertEqual((bob["namedLimits"], bob["overageCaps"]), (own, {"emails": 1}))
+        self.assertEqual(self.code(key.token, meters={"emails": 6}), "quota_exceeded")
+
     def test_a_feed_gives_back_a_new_customer_only_if_it_has_the_owner(self) -> None:
         edges = [self.edge(self.group(self.home, disclose=told)) for told in ([], ["owner"])]
         self.back_up()

@@ -128,6 +128,29 @@ class Restore(EdgeCase):
         self.assertFalse(self.keeps_restrictions() or (self.far.data / "restrictions").exists())
         self.cli("audit", "verify", "--data", self.server.data)
 
+    def test_a_plans_lost_scopes_and_a_lost_downgrade_are_kept(self) -> None:
+        home = self.workspace()
+        path = f"/v1/workspaces/{home}"
+        for slug, scope in (("free", "a:read"), ("plus", "a:*"), ("pro", "*")):
+            plan = {"slug": slug, "name": slug, "scopes": [scope]}
+            self.expect(self.root.post(f"{path}/plans", plan), 201)
+        keys = []
+        for owner, slug in (("ada", "plus"), ("bob", "pro"), ("eve", "pro")):
+            self.expect(self.root.put(f"{path}/customers/{owner}", {"plan": slug}), 201)
+            keys.append(self.key(home, owner=owner, scopes=["a:*"]))
+        self.back_up(home)
+        self.expect(self.root.patch(f"{path}/customers/bob", {"plan": "free"}))
+        self.expect(self.root.patch(f"{path}/plans/plus", {"scopes": ["a:read"]}))
+        codes = ["insufficient_scope", "insufficient_scope", "valid"]
+        self.assertEqual([self.at_edge(key, scopes=["a:write"]) for key in keys], codes)
+        self.restore()
+        self.expect(self.root.patch(f"{path}/plans/plus", {"name": "Plus"}))
+        self.wait_for(self.key(home), "valid")
+        for then in (lambda: None, self.far.crash):
+            then()
+            self.assertEqual([self.at_edge(key, scopes=["a:write"]) for key in keys], codes)
+            self.assertEqual({self.at_edge(key, scopes=["a:read"]) for key in keys}, {"valid"})
+
     def test_an_edge_that_was_down_learns_them_from_its_saved_feed(self):
         for limit in ("1h", "1s"):  # the second feed is too old to answer from
             home = self.workspace(onStale="serve", staleFor=limit)

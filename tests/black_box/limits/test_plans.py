@@ -57,7 +57,7 @@ class Plans(PlanCase):
         self.plan()
         self.conflict(self.root.post(self.plans, {"slug": "pro"}), "plan_exists")
         self.blames(self.root.post(self.plans, {"slug": "Pro"}), "/slug")
-        for name, value in (("slug", "other"), ("scopes", None), ("quota", 5), ("name", "")):
+        for name, value in (("slug", "other"), ("price", None), ("quota", 5), ("name", "")):
             self.blames(self.root.patch(f"{self.plans}/pro", {name: value}), f"/{name}")
         self.blames(self.try_key(self.workspace(), plan="pro"), "/plan")
         self.blames(self.try_import(plan="other"), "/items/0/plan")

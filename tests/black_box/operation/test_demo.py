@@ -103,6 +103,10 @@ class Demo(unittest.TestCase):
         for name in ("revokedTried", "oldSecretInUse", "unusedFor90d", "expiringInUse"):
             self.assertGreater(counts[name], 0, name)
 
+        (viajes,) = root.get("/v1/workspaces/horneross/customers").json["items"]
+        monthly = viajes["limits"]["namedLimits"]["monthly"]
+        self.assertEqual((monthly["used"], monthly["overageUsed"]), (6_200_000, 1_200_000))
+
     def test_customers_are_near_and_over_their_quota(self):
         self.assert_customers(self.root)
 

@@ -38,6 +38,9 @@ DECLARED = {
         ErrorDialect.contentType ErrorDialect.body NamedText.name NamedText.text
         StatementTerms.plan StatementLine.environment StatementLine.plan PlanSpan.plan
         PaidDay.environment UseRow.refundedTo
+        Meter.name Meter.scopes MeterAmount.meter PlanScopes.scopes KeyCredited.meter
+        NamedLimit.name NamedLimit.meter NamedLimit.except NoticeRaised.limitName NoticeRaised.meter
+        UseRow.meters StatedUse.meters Statement.meters
         EdgeGroupSet.workspaces ReviewOpened.environment ReviewOpened.scope
         ReviewedGrant.scopes ReviewedGrant.workspace ReviewedGrant.unknown
         PlanSet.slug PlanTerms.name Settings.plan Settings.nextPlan
@@ -47,13 +50,13 @@ DECLARED = {
 IMPERSONAL = """Event.previous KeyCreated.digest KeyCreated.hint KeyCreated.oldHash ActorIdentity
     KeyRotated.digest KeyRotated.hint KeyRehashed.digest KeyRehashed.proof LedgerStarted.version
     HistoryRead.route StreamHeadsSealed.root QuotaLimit.timeZone WorkspaceCreated WorkspaceChanged
-    KeyChanged KeySuspended KeyResumed KeyRevoked KeyCredited KeysUsed UsageGap LedgerStopped
+    KeyChanged KeySuspended KeyResumed KeyRevoked KeysUsed UsageGap LedgerStopped
     TablesDigest NodeRemoved QuotaLeased QuotaReturned RetentionSet UsageSummarized DetailsRemoved
-    ValuesErased ErasureFinished NoticeRaised DeliveriesStated StatedUse StatedLease StatedSecret
+    ValuesErased ErasureFinished DeliveriesStated StatedLease StatedSecret
     DayOfUse StatedRun ErasedKey ErasedValue KeyRef EventSeq Moment RateLimit OlderWebhookSecret
     EdgeGroupSet.token OlderEdgeToken.digest EdgeStarted.publicKey EdgeStarted.version EdgeStopped
-    StatementsPosted FinalStatement CustomerBook Statement StatementTerms.timeZone
-    QuotaOverride.timeZone FormatRaised SettingsStated QuotaRecounted
+    StatementsPosted FinalStatement CustomerBook StatementTerms.timeZone
+    QuotaOverride.timeZone NamedLimit.timeZone FormatRaised SettingsStated QuotaRecounted
     RequestAnswered.method RequestAnswered.route RequestAnswered.cause RequestAnswered.credential
     UsageReported ReportHeader.rows ReportHeader.signatureR ReportHeader.signatureS FeedSealed
     ReviewOpened.root ReviewListed KeyRevision ReviewDecided KeyDecision ReviewClosed

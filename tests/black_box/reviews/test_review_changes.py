@@ -219,3 +219,24 @@ class InFormat5(ChangeSteps, TerminalCase):
         closed = self.pages("/v1/events?type=ReviewClosed")[-1]["seq"]
         old, new = (seq.to_bytes(8, "little") for seq in (shown["rulesAsOf"], seen + 1))
         self.forgery_fails(self.exported(), closed, old, new, "rules that were in force")
+
+
+class InFormat6(ChangeSteps, TerminalCase):
+    format = 6
+
+    def test_a_plans_scopes_and_named_limits_are_part_of_what_is_kept(self) -> None:
+        home = self.workspace()
+        path = f"/v1/workspaces/{home}"
+        daily = {"kind": "quota", "meter": "checks", "limit": 5, "window": "day"}
+        plan = {"slug": "p", "name": "P", "scopes": ["a:read"], "namedLimits": {"daily": daily}}
+        self.expect(self.root.post(f"{path}/plans", plan), 201)
+        self.expect(self.root.put(f"{path}/customers/acme", {"plan": "p"}), 201)
+        key = self.key(home, owner="acme", scopes=["*"]).id
+        review = self.open(home)
+        self.assertEqual(self.items(review)[key]["limitedTo"], ["a:read"])
+        for patch in ({"scopes": ["a:*"]}, {"namedLimits": {"daily": {"overage": 1}}}):
+            self.reopens(review, key, "patch", f"{path}/plans/p", patch)
+        self.expect(self.keep(review, key))
+        self.expect(self.root.patch(f"{path}/plans/p", {"namedLimits": {"daily": {"limit": 4}}}))
+        self.expect(self.close(review))
+        self.verifies(self.report(review), "1 kept")

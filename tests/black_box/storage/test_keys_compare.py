@@ -305,6 +305,49 @@ class KeysCompare(MovedClockCase):
             left = [self.document(one)["quota"]["remaining"] for one in (account, refunded.id)]
             self.assertEqual(left, [133, 6])
 
+    def test_lost_meters_are_billed_once_and_a_plan_loses_its_scopes_again(self) -> None:
+        home = f"/v1/workspaces/{self.home}"
+        self.expect(self.root.patch(home, {"meters": {"emails": {}, "texts": {}}}))
+        quotas = {m: {"kind": "quota", "meter": m} | per(90, "never") for m in ("emails", "texts")}
+        self.expect(self.root.post(f"{home}/plans", {"slug": "pro", "namedLimits": quotas}), 201)
+        ada = self.expect(self.root.put(f"{home}/customers/ada", {"plan": "pro"}), 201)["id"]
+        key = self.key(self.home, owner="ada")
+        self.verify(key.token, meters={"texts": 9})
+        self.back_up()
+        self.verify(key.token, meters={"emails": 10})
+        self.act(key.id, "refund", {"meters": {"texts": 2}})
+        self.act(ada, "credit", {"units": 50, "meter": "emails"})
+        self.act(ada, "charge", {"meters": {"emails": 4, "texts": 4}})
+        self.expect(self.root.patch(f"{home}/plans/pro", {"scopes": []}))
+        limits = self.document(ada)["limits"]
+        self.restore()
+        lost = {"usage": 1, "usage:emails": 10, "refunds:texts": 2}
+        self.assertEqual(self.repeat()[key.id]["there"], lost)
+        for token in (self.token, self.admin(["*"]).token):
+            self.token = token
+            self.compare("--bill", "--yes")
+            self.assertEqual(self.document(ada)["limits"], limits)
+
+    def test_a_refund_of_meters_that_takes_several_events_counts_once(self) -> None:
+        home, meters = f"/v1/workspaces/{self.home}", "abcdefgh"
+        self.expect(self.root.patch(home, {"meters": {meter: {} for meter in meters}}))
+        for slug in ("p0", "p1"):
+            self.expect(self.root.post(f"{home}/plans", {"slug": slug}), 201)
+        ada = self.expect(self.root.put(f"{home}/customers/ada", {}), 201)["id"]
+        key = self.key(self.home, owner="ada")
+        for turn in range(24):
+            self.expect(self.root.patch(f"{home}/customers/ada", {"plan": f"p{turn % 2}"}))
+            self.act(key.id, "charge", {"meters": dict.fromkeys(meters, 1)})
+            self.clock.move(1)
+        self.back_up()
+        for payer in (key.id, ada):
+            self.act(payer, "refund", {"meters": dict.fromkeys(meters, 12)})
+        self.restore()
+        self.assertEqual(self.export.read_text().count('"continues":true'), 2)
+        found = self.compare()
+        for payer in (key.id, ada):
+            self.assertEqual(found[payer]["there"], {f"refunds:{meter}": 12 for meter in meters})
+
     def test_units_that_a_free_key_cant_take_are_not_reported_as_billed(self) -> None:
         key = self.key(self.home)
         self.back_up()

@@ -35,6 +35,7 @@ NEEDED = {
     "listAccess": ("workspace",),
     "getReport": ("workspace",),
     "listRefusalCauses": ("owner",),
+    **dict.fromkeys(("chargeKey", "refundKey", "chargeCustomer", "refundCustomer"), ("cost",)),
 }
 
 

@@ -1,6 +1,7 @@
 #include "ledger/base/fields.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/small_list.hpp"
 #include "tests/support/randomness.hpp"
 
 #include <catch2/catch.hpp>
@@ -102,6 +103,30 @@ TEST_CASE("a list stops growing at its first bad item") {
     in(texts);
     CHECK(in.failed());
     CHECK(texts.capacity() == 1);
+}
+
+TEST_CASE("a small list has the bytes of a vector, also once it has outgrown its room") {
+    using Texts = SmallList<std::string, 2>;
+    Texts list;
+    std::vector<std::string> texts;
+    for (const char letter : {'a', 'b', 'c', 'd', 'e'}) {
+        list.push_back(texts.emplace_back(40, letter));
+        CHECK(encode_fields(list) == encode_fields(texts));
+        CHECK(decode_fields<Texts>(encode_fields(list)).value() == Texts(texts));
+        CHECK(Texts(list).as_vector() == texts);
+    }
+    list.clear();
+    CHECK(list.emplace_back().empty());
+    CHECK(list.size() == 1);
+}
+
+TEST_CASE("numbers that are written at once have the same bytes") {
+    const std::uint64_t most = UINT64_MAX;
+    const std::int64_t least = INT64_MIN, debt = -65;
+    std::string apart, together;
+    FieldWriter{apart}(most, least, debt, 0U, 127U, 128U, true);
+    FieldWriter{together}.numbers(most, least, debt, 0U, 127U, 128U, true);
+    CHECK(together == apart);
 }
 
 }  // namespace keyledger

@@ -66,7 +66,7 @@ std::int64_t remaining(Given& ledger, Timestamp now = noon) {
     UseKey use;
     use.digest = digest_of(1);
     use.cost = 0;
-    return ledger.when(asked(use), now).result()->use.quota_remaining;
+    return ledger.when(asked(use), now).result()->use.remaining(Limit::quota);
 }
 
 }  // namespace

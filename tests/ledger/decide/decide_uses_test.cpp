@@ -51,7 +51,7 @@ std::uint64_t uses_left(Given& ledger, Timestamp now = noon) {
 
 std::uint32_t places_taken(Given& ledger) {
     const auto& taken = ledger.ledger().view.taken;
-    const auto found = taken.find(key_id(1));
+    const auto found = taken.find({key_id(1)});
     return found == taken.end() ? 0 : found->second.second;
 }
 
@@ -90,7 +90,7 @@ TEST_CASE("a valid use is stated whole") {
     CHECK((then.result()->use == UseVerdict{.outcome = Outcome::valid,
                                             .key = key_id(1),
                                             .secret_version = 1,
-                                            .quota_remaining = 4}));
+                                            .limits = {{Limit::quota, {.balance = 4}}}}));
 }
 
 TEST_CASE("a use that is not valid is no event, and its verdict says why and of which key") {
@@ -128,7 +128,7 @@ TEST_CASE("a quota is spent to its last unit and not beyond, while the clock sta
     CHECK(outcome_of(ledger, use_of(1, 11)) == Outcome::quota_exceeded);
     CHECK(outcome_of(ledger, use_of(1, 7)) == Outcome::valid);
     CHECK(outcome_of(ledger, use_of(1, 4)) == Outcome::quota_exceeded);
-    CHECK(ledger.when(use_of(1, 4)).result()->use.quota_remaining == 3);
+    CHECK(ledger.when(use_of(1, 4)).result()->use.remaining(Limit::quota) == 3);
     CHECK(outcome_of(ledger, use_of(1, 3)) == Outcome::valid);
     CHECK(outcome_of(ledger, use_of(1, 1)) == Outcome::quota_exceeded);
     CHECK(outcome_of(ledger, use_of(1, 0)) == Outcome::valid);
@@ -162,9 +162,9 @@ TEST_CASE("a change of a quota's limit moves what is left by the difference, at 
         given(made(document("acme")), made(limited(QuotaLimit{.limit = 10, .window = window})));
     REQUIRE(outcome_of(ledger, use_of(1, 6)) == Outcome::valid);
     REQUIRE(ledger.when(change_quota(QuotaLimit{.limit = 8, .window = window})).result());
-    CHECK(ledger.when(use_of(1, 0)).result()->use.quota_remaining == 2);
+    CHECK(ledger.when(use_of(1, 0)).result()->use.remaining(Limit::quota) == 2);
     REQUIRE(ledger.when(change_quota(QuotaLimit{.limit = 5, .window = window})).result());
-    CHECK(ledger.when(use_of(1, 0)).result()->use.quota_remaining == 0);
+    CHECK(ledger.when(use_of(1, 0)).result()->use.remaining(Limit::quota) == 0);
     REQUIRE(ledger.when(change_quota(QuotaLimit{.limit = 20, .window = window})).result());
     CHECK(uses_left(ledger) == 14);
 }
@@ -257,7 +257,7 @@ TEST_CASE(
                          made(limited(QuotaLimit{.limit = 5, .window = {}}, RateLimit{2, 1min})));
     CHECK(uses_left(ledger) == 2);
     CHECK(outcome_of(ledger, use_of(1, 99)) == Outcome::rate_limited);
-    CHECK(ledger.when(use_of(1, 99)).result()->use.quota_remaining == 3);
+    CHECK(ledger.when(use_of(1, 99)).result()->use.remaining(Limit::quota) == 3);
     CHECK(uses_left(ledger, noon + 1min) == 2);
     CHECK(uses_left(ledger, noon + 2min) == 1);
     CHECK(outcome_of(ledger, use_of(1), noon + 2min) == Outcome::quota_exceeded);
@@ -268,8 +268,9 @@ TEST_CASE("room in the rate window that another check takes meanwhile denies, an
     class Contended final : public ModelView {
     public:
         explicit Contended(const ModelView& view) : ModelView(view) {}
-        bool rate_open(const KeyId&, const RateLimit&, Timestamp) const override { return true; }
-        bool take_rate(const KeyId&, const RateLimit&, Timestamp) override { return false; }
+        bool take_rate(const RateId&, const RateLimit&, Timestamp, std::uint32_t) override {
+            return false;
+        }
     };
     Given ledger = given(made(document("acme")),
                          made(limited(QuotaLimit{.limit = 5, .window = {}}, RateLimit{2, 1min})));
@@ -277,7 +278,7 @@ TEST_CASE("room in the rate window that another check takes meanwhile denies, an
     const auto decision = decide(contended, asked(use_of(1)), noon);
     REQUIRE(decision);
     CHECK(decision->use.outcome == Outcome::rate_limited);
-    CHECK(decision->use.quota_remaining == 5);
+    CHECK(decision->use.remaining(Limit::quota) == 5);
     CHECK(decision->events.empty());
 }
 

@@ -162,8 +162,9 @@ private:
             REQUIRE(decision->events.empty());
         }
         seen_.credit_spent |= own.credits < credits;
-        if (own.quota) REQUIRE(decision->use.quota_remaining == own.remaining());
-        if (shared.quota) REQUIRE(decision->use.account_remaining == shared.remaining());
+        if (own.quota) REQUIRE(decision->use.remaining(Limit::quota) == own.remaining());
+        if (shared.quota)
+            REQUIRE(decision->use.remaining(Limit::account_quota) == shared.remaining());
     }
 
     void charge(std::uint32_t number) {

@@ -118,7 +118,9 @@ TEST_CASE("a change of one setting leaves the others as they are") {
                         .closed_at = noon,
                         .quota_override = override_of({}),
                         .next_plan = "free",
-                        .next_plan_at = noon};
+                        .next_plan_at = noon,
+                        .named_limits = {OwnLimit{0, {"daily"}}},
+                        .overage_caps = {MeterAmount{"emails", 5}}};
     for (std::uint32_t setting = 0; setting < settings_count; ++setting) {
         Given ledger = given(made(document("acme")), made(command));
         KeyChanged cleared{.key = key_id(1), .changed = 1U << setting, .before = {}, .after = {}};
@@ -160,6 +162,12 @@ TEST_CASE("a change of one setting leaves the others as they are") {
                 break;
             case Setting::next_plan:
                 left.next_plan.clear();
+                break;
+            case Setting::named_limits:
+                left.named_limits.clear();
+                break;
+            case Setting::overage_caps:
+                left.overage_caps.clear();
                 break;
             case Setting::next_plan_at:
                 left.next_plan_at.reset();

@@ -182,19 +182,19 @@ TEST_CASE("a bound key works for its own resource alone, and for no question wit
 
 TEST_CASE("a key's own rate limit goes before that of its environment") {
     Check check;
-    CHECK(KeyTerms(check.key, check.workspace).rate == nullptr);
+    CHECK(KeyTerms(check.key, check.workspace).rate() == nullptr);
     const RateLimit of_live{.limit = 300, .window = std::chrono::minutes(1)};
     check.workspace.environments[0].rate_limit = of_live;
-    REQUIRE(KeyTerms(check.key, check.workspace).rate);
-    CHECK((*KeyTerms(check.key, check.workspace).rate == of_live));
+    REQUIRE(KeyTerms(check.key, check.workspace).rate());
+    CHECK((*KeyTerms(check.key, check.workspace).rate() == of_live));
     const RateLimit own{.limit = 9, .window = std::chrono::hours(1)};
     check.key.settings.rate_limit = own;
-    CHECK((*KeyTerms(check.key, check.workspace).rate == own));
+    CHECK((*KeyTerms(check.key, check.workspace).rate() == own));
     check.key.settings.rate_limit.reset();
     check.key.environment = "test";
-    CHECK(KeyTerms(check.key, check.workspace).rate == nullptr);
+    CHECK(KeyTerms(check.key, check.workspace).rate() == nullptr);
     check.key.environment = "gone";
-    CHECK(KeyTerms(check.key, check.workspace).rate == nullptr);
+    CHECK(KeyTerms(check.key, check.workspace).rate() == nullptr);
 }
 
 }  // namespace keyledger

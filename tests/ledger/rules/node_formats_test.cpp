@@ -200,7 +200,7 @@ TEST_CASE("a quota that may be leased is spent as any other while older nodes ar
     ledger.when(asked(LeaseQuota{key_id(1), {2, 1, 1}, 100})).then_nothing();
     UseKey use;
     use.digest = digest_of(1);
-    CHECK(ledger.when(asked(use)).result()->use.quota_remaining == 4999);
+    CHECK(ledger.when(asked(use)).result()->use.remaining(Limit::quota) == 4999);
 }
 
 }  // namespace keyledger::node_formats_test

@@ -213,9 +213,9 @@ TEST_CASE("uses that follow each other are one event, which each of their answer
     CHECK(first.first_seq == 3);
     CHECK(first.events == 1);
     CHECK(first.seq == 3);
-    CHECK(use(2, 5).use.quota_remaining == 0);
+    CHECK(use(2, 5).use.remaining(Limit::quota) == 0);
     const Receipt last = use(1, 3);
-    CHECK(last.use.quota_remaining == 0);
+    CHECK(last.use.remaining(Limit::quota) == 0);
     CHECK(last.seq == 3);
     const Receipt denied = use(1, 1);
     CHECK(denied.use.outcome == Outcome::quota_exceeded);

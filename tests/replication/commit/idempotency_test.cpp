@@ -132,16 +132,16 @@ TEST_CASE("a check that is repeated is paid for once, and judged as the key is n
         RunningSequencer running(given.log, given.clock);
         running.receipt_of(asked(limited));
         const Receipt first = running.receipt_of(keyed(use));
-        CHECK(first.use.quota_remaining == 90);
+        CHECK(first.use.remaining(Limit::quota) == 90);
         const Receipt again = running.receipt_of(keyed(use));
         CHECK(again.replayed);
         CHECK(again.use == first.use);
         check_mismatch(running.ask(keyed(use, 2)));
-        CHECK(running.receipt_of(keyed(use, 1, 2)).use.quota_remaining == 80);
+        CHECK(running.receipt_of(keyed(use, 1, 2)).use.remaining(Limit::quota) == 80);
         REQUIRE(running.stop());
     }
     RunningSequencer running(given.log, given.clock);
-    CHECK(running.receipt_of(keyed(use)).use.quota_remaining == 80);
+    CHECK(running.receipt_of(keyed(use)).use.remaining(Limit::quota) == 80);
     running.receipt_of(asked(RevokeKey{limited.key}));
     const Receipt late = running.receipt_of(keyed(use));
     CHECK(late.replayed);
@@ -161,7 +161,7 @@ TEST_CASE("a check that was denied took nothing, and is decided anew") {
     running.receipt_of(asked(raise));
     const Receipt now = running.receipt_of(keyed(use));
     CHECK_FALSE(now.replayed);
-    CHECK(now.use.quota_remaining == 40);
+    CHECK(now.use.remaining(Limit::quota) == 40);
 }
 
 TEST_CASE("other slots have nothing to do with each other") {

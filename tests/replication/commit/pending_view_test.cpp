@@ -205,13 +205,13 @@ TEST_CASE("a place in a rate window is taken from the window that the checks cou
     history.commit({asked(new_key(1, "w0"))});
     PendingView view(history.log, history.tables);
     const RateLimit limit{.limit = 2, .window = 1s};
-    CHECK(view.rate_open(key_id(1), limit, noon));
+    CHECK(view.rate_taken({key_id(1)}, limit, noon) == 0);
     CHECK(history.tables.find_key(key_id(1))->rate.take(limit, noon));
-    CHECK(view.take_rate(key_id(1), limit, noon));
-    CHECK_FALSE(view.rate_open(key_id(1), limit, noon));
-    CHECK_FALSE(view.take_rate(key_id(1), limit, noon));
+    CHECK(view.take_rate({key_id(1)}, limit, noon, 1));
+    CHECK(view.rate_taken({key_id(1)}, limit, noon) == limit.limit);
+    CHECK_FALSE(view.take_rate({key_id(1)}, limit, noon, 1));
     CHECK(history.tables.find_key(key_id(1))->rate.remaining(limit, noon) == 0);
-    CHECK(view.take_rate(key_id(1), limit, noon + 1s));
+    CHECK(view.take_rate({key_id(1)}, limit, noon + 1s, 1));
 }
 
 }  // namespace keyledger

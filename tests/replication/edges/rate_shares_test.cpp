@@ -17,7 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 using Kind = RatePlace::Kind;
 
-const KeyId limited_key{};
+const RateId limited_key{};
 constexpr Duration default_lease = 2s;
 
 struct Edge {
@@ -331,6 +331,28 @@ TEST_CASE("no schedule allows more than the shares and one limit for each leader
     }
     for (const auto& [index, window] : fleet.windows)
         REQUIRE(window.allowed <= (1 + window.leaders.size()) * fleet.limit.limit);
+}
+
+TEST_CASE("a heavy check takes the rest of the share and draws only what it lacks") {
+    Fleet fleet({90, 1h}, 1);
+    Edge& edge = fleet.edges.front();
+    const auto meter = [&](std::uint32_t weight) {
+        return RateMeter{limited_key, edge.cell, fleet.limit, weight};
+    };
+    const auto take = [&](std::uint32_t weight) {
+        return edge.shares.take(meter(weight), fleet.now);
+    };
+    CHECK(take(91).kind == Kind::denied);
+    CHECK(take(20).kind == Kind::own);
+    CHECK(take(70).kind == Kind::must_draw);
+    CHECK(edge.shares.answerable(limited_key, fleet.now) == 40);
+    fleet.round_trip(edge, 30);
+    const RatePlace place = take(70);
+    CHECK(place.drawn == 30);
+    CHECK(take(1).kind == Kind::denied);
+    CHECK(take(0).is_taken());
+    edge.shares.give_back(meter(70), place, fleet.now);
+    CHECK(take(70).kind == Kind::drawn);
 }
 
 }  // namespace keyledger::rate_shares_test

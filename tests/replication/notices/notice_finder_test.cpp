@@ -1,5 +1,6 @@
 #include "replication/notices/notice_finder.hpp"
 
+#include "ledger/rules/meter_quota.hpp"
 #include "replication/notices/due_notices.hpp"
 #include "tests/support/pruned_history.hpp"
 #include "tests/support/webhook_history.hpp"
@@ -75,7 +76,7 @@ TEST_CASE("the thresholds of the largest quota are exact") {
     const auto due_at = [&](std::uint64_t spent) {
         KeyUse use;
         use.quota_spent = spent;
-        return due_quota(key, use, 0).size();
+        return due_quota(key.id, *find_quota(key, {}), use, 0, {}).size();
     };
     CHECK(due_at(quota_limit_max / 5 * 4 - 1) == 0);
     CHECK(due_at(quota_limit_max / 5 * 4) == 1);
@@ -89,9 +90,9 @@ TEST_CASE("the rest of a large credit causes no warning while the window has ple
     KeyUse use;
     use.credits = 5;
     use.quota_spent = 799;
-    CHECK(due_quota(key, use, 10'000).empty());
+    CHECK(due_quota(key.id, *find_quota(key, {}), use, 10'000, {}).empty());
     use.quota_spent = 800;
-    CHECK(due_quota(key, use, 10'000).size() == 1);
+    CHECK(due_quota(key.id, *find_quota(key, {}), use, 10'000, {}).size() == 1);
 }
 
 TEST_CASE("a notice that a credit overtakes does not suppress the next one") {

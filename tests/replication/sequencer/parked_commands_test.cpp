@@ -100,7 +100,7 @@ struct Shop {
     Receipt commit(Command command) { return node->receipt_of(asked(std::move(command))); }
     // What the key's customer has used of its quota after a check.
     std::int64_t used(std::uint32_t key, std::uint64_t cost = 0) {
-        return limit - commit(check_of(key, cost)).use.account_remaining;
+        return limit - commit(check_of(key, cost)).use.remaining(Limit::account_quota);
     }
     void wait_until_held() {
         REQUIRE(node->run_until([this] { return !log.holds_next; }));
@@ -353,7 +353,7 @@ TEST_CASE("a check that waits for its next plan takes one place in its rate wind
     CHECK(shop.used(bobs_key, 5) == 7);
     const UseVerdict verdict = shop.released(check).use;
     CHECK(verdict.outcome == Outcome::valid);
-    CHECK(verdict.account_remaining == Shop::limit - 101);
+    CHECK(verdict.remaining(Limit::account_quota) == Shop::limit - 101);
 }
 
 TEST_CASE("a due plan leaves only its customer's checks of a batch undecided") {
@@ -367,7 +367,8 @@ TEST_CASE("a due plan leaves only its customer's checks of a batch undecided") {
         shop.wait_until_held();
     }
     shop.log.release();
-    CHECK(shop.check_until_anns_is_decided().use.account_remaining == Shop::limit - 101);
+    CHECK(shop.check_until_anns_is_decided().use.remaining(Limit::account_quota) ==
+          Shop::limit - 101);
     CHECK(shop.log.usage_reads_by_ledger == 0);
 }
 
@@ -376,7 +377,7 @@ TEST_CASE("a due plan leaves no check undecided while a node may be of an older 
     shop.make_anns_next_plan_due();
     const EdgeVerdict verdict = shop.check_both().front();
     CHECK(verdict.is_charged());
-    CHECK(verdict.use.account_remaining == Shop::limit - 101);
+    CHECK(verdict.use.remaining(Limit::account_quota) == Shop::limit - 101);
     CHECK(shop.log.usage_reads_by_ledger == 0);
 }
 

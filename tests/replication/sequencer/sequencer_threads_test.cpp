@@ -299,7 +299,7 @@ TEST_CASE("no notice is raised if it can't be read whether it was raised before"
         node.tables, history, *node.sequencer, ledger.clock, cluster, silent,
         [](const LogFault& fault) { throw EndOfProcess(fault.what); });
     const auto is_raised = [&] {
-        return announced(ledger.log, key_id(1), NoticeType::expiring, 0).has_value();
+        return announced(ledger.log, {NoticeType::expiring, key_id(1), {}}, 0).has_value();
     };
     CHECK(node.run_until([&] { return log.has_failed() || is_raised(); }));
     // The raiser's last step may wait for the sequencer, which runs on this thread.

@@ -9,6 +9,7 @@
 #include <atomic>
 #include <deque>
 #include <map>
+#include <memory>
 #include <thread>
 
 namespace keyledger {
@@ -49,6 +50,65 @@ std::map<KeyId, std::size_t> rows_by_key(const std::vector<UseRow>& rows) {
 }
 
 }  // namespace
+
+TEST_CASE("checks on different meters never share a row") {
+    const Fixture given;
+    UseBatcher uses(2, UsageDetail::folded);
+    const RowMeters emails{.uses = {{.meter = "emails", .units = 3, .places = 2}}};
+    const RowMeters texts{.uses = {{.meter = "texts", .units = 5}}};
+    for (std::size_t i = 0; i < 200; ++i) {
+        const std::string scope = std::to_string(i / 4);
+        CountedUse use = given.use(1, Outcome::valid, scope);
+        uses.count(i % 2, use);
+        for (const RowMeters* meters : {&emails, &texts}) {
+            use.meters = meters;
+            uses.count(i % 2, use);
+        }
+    }
+    const std::vector<UseRow> rows = uses.take();
+    CHECK(rows.size() == 3 * use_rows_per_key_max);
+    CHECK(count_of(rows) == 600);
+    for (const UseRow& row : rows) {
+        for (const MeterUse& use : row.meters->uses) {
+            CHECK(use.units == std::int64_t{row.count} * (use.meter == "emails" ? 3 : 5));
+            CHECK(use.places == (use.meter == "emails" ? 2 * row.count : 0));
+        }
+    }
+}
+
+TEST_CASE("threads find the same rate cells while their table grows") {
+    constexpr std::size_t count = 10'000;
+    std::allocator<KeyEntry> memory;
+    KeyEntry* const keys = memory.allocate(count);  // only their addresses matter
+    RateCells cells;
+    const RateLimit limit{10, 1min};
+    const auto take = [&] {
+        for (std::size_t i = 0; i < count; ++i) cells.cell(keys[i], 1).take(limit, noon, 3);
+    };
+    std::thread other(take);
+    take();
+    other.join();
+    for (std::size_t i = 0; i < count; ++i)
+        REQUIRE(cells.cell(keys[i], 1).remaining(limit, noon) == 4);
+    memory.deallocate(keys, count);
+}
+
+TEST_CASE("threads find the same rate cells while a key gets more of them") {
+    const Fixture given;
+    const KeyEntry& key = *given.use(1).key;
+    const RateLimit limit{10, 1min};
+    const auto count = [&] {
+        for (std::uint64_t counter = 1; counter <= 2000; ++counter)
+            key.rate_cell(counter).take(limit, noon, 3);
+    };
+    std::thread other(count);
+    count();
+    other.join();
+    const RateCounts counts = key.workspace.rates.counts_of(key);
+    CHECK(counts.size() == 2000);
+    for (const auto& [counter, bits] : counts)
+        REQUIRE(key.rate_cell(counter).remaining(limit, noon) == 4);
+}
 
 TEST_CASE("checks that look alike become one row, and are taken once") {
     const Fixture given;

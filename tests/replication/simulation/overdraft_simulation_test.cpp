@@ -59,14 +59,13 @@ public:
 
     Payment::Kind check(std::uint8_t customer, std::uint64_t cost, bool is_connected) {
         const KeyEntry& key = *tables_.find_key(key_id(customer));
-        std::array payers{Payer(key, world_.quota, key.use(), world_.now())};
+        std::array payers{Payer{&key, &world_.quota, nullptr, static_cast<std::int64_t>(cost)}};
         CountedUse use;
         use.key = &key;
         use.secret_version = 1;
         use.spends = true;
         use.cost = cost;
         use.time = world_.now();
-        use.terms = overdraft_terms(payers, 1);
         const Payment::Kind kind =
             uses_->count_if_paid(0, use, payers, is_connected ? &tables_.balances() : nullptr).kind;
         std::uint64_t& allowed = world_.allowed_now(customer);
@@ -216,7 +215,7 @@ TEST_CASE("a busy voter still lists each hundredth of a limit, and the whole las
         KeyUse before, after;
         before.quota_spent = spent;
         after.quota_spent = spent + cost;
-        watch.note_spending(key, world.quota, before, after, ++seq, world.now());
+        watch.note_spending(key, key.state(), {}, before, after, ++seq, world.now());
         return !watch.changes_after({.seq = seq}, 1).keys.empty();
     };
     for (std::size_t i = 0; i < BalanceWatch::small_changes_max; ++i) REQUIRE(is_listed(i, 1));

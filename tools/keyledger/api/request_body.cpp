@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <set>
 
 namespace keyledger { inline namespace tools {
 
@@ -47,6 +48,28 @@ void keep_quota_lease(JsonValue& quota, const JsonValue& earlier) {
     if (quota.kind != JsonKind::object || number_at(quota, "overdraft").value_or(0) > 0) return;
     if (number_at(quota, "limit").value_or(0) < quota_lease_limit_min) return;
     if (const JsonValue* lease = earlier.find("lease")) add(quota, "lease", *lease);
+}
+
+using NameAndRest = std::pair<std::string, std::optional<std::string>>;
+
+NameAndRest split_at_first(const std::string& text, char separator) {
+    const std::size_t at = text.find(separator);
+    if (at == std::string::npos) return {text, std::nullopt};
+    return {text.substr(0, at), text.substr(at + 1)};
+}
+
+// `limit` has the fields before this one. The server refuses unknown names and words.
+Result<JsonValue, std::string> written_limit_part(const std::string& name, std::string text,
+                                                  const JsonValue& limit) {
+    if (text.empty()) return JsonValue{};
+    if (name == "limit" || (name == "overage" && text != "unlimited"))
+        return json_number(TRY(written_number(text)));
+    if (name == "overdraft")
+        return json_number(TRY(written_overdraft(text, number_at(limit, "limit").value_or(0))));
+    if (name == "window") return written_named_window(text, limit);
+    if (name != "except") return json_text(text);
+    std::ranges::replace(text, '+', ',');
+    return json_array(listed(text));
 }
 
 }  // namespace
@@ -268,6 +291,7 @@ void RequestBody::portal_settings() {
     within("portal", [&] {
         words("portal-origin", "origins");
         text("portal-max-grace", "maxGrace");
+        json("portal-statements", "statements");
         within("brand", [&] {
             text("portal-color", "color");
             text("portal-font", "font");
@@ -328,6 +352,60 @@ void RequestBody::free_environments() {
     set("environments", std::move(environments));
 }
 
+void RequestBody::amounts(const std::string& flag, std::string_view member) {
+    within(member, [&] {
+        std::set<std::string> seen;
+        for (const std::string& value : line_.values(flag)) {
+            const auto [name, text] = split_at_first(value, '=');
+            if (!text || !is_meter_name(name))
+                return refuse("--" + flag, "must be METER=UNITS, such as emails=3");
+            if (text->find('=') != std::string::npos)
+                return refuse("--" + flag, "takes one meter; repeat the flag for each");
+            if (!seen.insert(name).second) return refuse("--" + flag, "names " + name + " twice");
+            const auto units = written_number(*text);
+            if (!units && !text->empty()) return refuse("--" + flag + " " + name, units.error());
+            set(name, units ? json_number(*units) : JsonValue{});
+        }
+    });
+}
+
+void RequestBody::meters() {
+    within("meters", [&] {
+        for (const std::string& value : line_.values("meter")) {
+            if (!is_utf8(value)) return refuse("--meter", "is not UTF-8");
+            const auto [name, scopes] = split_at_first(value, '=');
+            JsonValue meter = value_.find(name) ? *value_.find(name) : json_object();
+            if (scopes) add(meter, "scopes", json_array(listed(*scopes)));
+            set(name, std::move(meter));
+        }
+        for (const std::string& name : line_.values("remove-meter")) {
+            if (!is_meter_name(name)) return refuse("--remove-meter", "must name one meter");
+            set(name, {});
+        }
+    });
+}
+
+void RequestBody::named_limits() {
+    constexpr const char* form =
+        "must be like daily:kind=quota,meter=emails,limit=100,window=day; 'daily:' removes the "
+        "limit, and 'daily:overage=' one field";
+    for (const std::string& value : line_.values("named-limit")) {
+        const NameAndRest limit = split_at_first(value, ':');
+        if (!limit.second || !is_meter_name(limit.first) || !is_utf8(value))
+            return refuse("--named-limit", form);
+        if (limit.second->empty()) set(limit.first, {});
+        within(limit.first, [&] {
+            for (const std::string& field : listed(*limit.second)) {
+                const auto [name, text] = split_at_first(field, '=');
+                if (!text) return refuse("--named-limit", form);
+                auto part = written_limit_part(name, *text, value_);
+                if (!part) return refuse("--named-limit " + limit.first, name + " " + part.error());
+                set(name, std::move(*part));
+            }
+        });
+    }
+}
+
 void RequestBody::key_settings() {
     limit("key-rate-limit", "keyRateLimit");
     // --curl shows the members in this order.
@@ -347,6 +425,12 @@ void RequestBody::key_settings() {
         }
     }
     text("next-plan", "nextPlan");
+    within("namedLimits", [&] { named_limits(); });
+    amounts("overage-cap", "overageCaps");
+    // A key's scopes are no setting, and for them an empty value is an empty list.
+    if (line_.has("scopes") && line_.command->words.starts_with("plans ") &&
+        given("scopes", "scopes"))
+        words("scopes", "scopes");
 }
 
 }}  // namespace keyledger::tools

@@ -54,6 +54,10 @@ public:
     void token_from();
     // Reads --free LIST into the environments that the body has.
     void free_environments();
+    // Reads each NAME=UNITS into the object `member`. Without units, the entry is null.
+    void amounts(const std::string& flag, std::string_view member);
+    // Reads a workspace's --meter NAME[=SCOPES] and --remove-meter NAME.
+    void meters();
 
     void set(std::string_view member, JsonValue value);
     bool has(std::string_view member) const { return value_.find(member) != nullptr; }
@@ -65,6 +69,7 @@ public:
 
 private:
     void overdraft(JsonValue& quota);
+    void named_limits();
     void quota_lease(JsonValue& quota);
     // The flag's value; an empty one is taken care of.
     std::optional<std::string> given(const std::string& flag, std::string_view member);

@@ -32,7 +32,7 @@ bool is_no_limit(const FieldPath& path) {
     if (path.front() == "portal" && path.size() > 1) return path[1] != "maxGrace";
     return is_one_of(
         " name description label locale timeZone anchor overdraft lease disclose emptyScopes "
-        "onStale derivedTokens ",
+        "onStale derivedTokens overage per except ",
         path.back());
 }
 
@@ -75,6 +75,7 @@ bool blank_lifts_limit(const ConfigChange& change, std::string_view pointer) {
     }
     const JsonValue before = counterpart_at(change.old_settings, change.stated(), path);
     if (pointer == "/portal") return !text_at(before, "maxGrace").empty();
+    if (change.kind == &plan_kind && pointer == "/scopes") return before.kind == JsonKind::array;
     const bool was_set = before.truth || !before.text.empty() || !before.items.empty();
     return was_set &&
            !is_same_json(before, counterpart_at(change.new_settings, change.stated(), path));

@@ -31,9 +31,11 @@ Result<JsonValue, std::string> entry_value(const JsonValue& field, const JsonVal
         const auto whole = written_number(limit == parent.items.end() ? "" : limit->text);
         return json_number(TRY(written_overdraft(text, whole ? *whole : 0)));
     }
-    if (is_one_of(" limit overdraft ", name)) return entry_number(text);
+    if (name == "overage" && plain_word(text) == "unlimited") return json_text("unlimited");
+    if (is_one_of(" limit overdraft overage ", name)) return entry_number(text);
     if (is_one_of(" quota rateLimit keyRateLimit ", name))
         return written_limit(text, limit_form_of(name));
+    if (name == "window" && parent.find("meter")) return written_named_window(text, parent);
     if (name == "window") return written_window(text, limit_form_of(parent.name)).value_or(field);
     if (is_one_of(" lease requireCustomer ", name)) {
         const std::optional<bool> truth = written_truth(text);
@@ -66,7 +68,10 @@ private:
             JsonValue& item = parent.items[i];
             const std::string pointer =
                 path + "/" + (parent.kind == JsonKind::array ? std::to_string(i) : item.name);
-            if (lines.items[i].is_blank) entry_.blanks.push_back(pointer);
+            if (lines.items[i].is_blank && path == "/meters")
+                item.kind = JsonKind::object;  // most meters have only a name
+            else if (lines.items[i].is_blank)
+                entry_.blanks.push_back(pointer);
             read_items(item, lines.items[i], pointer,
                        is_typed && !is_one_of(" /errors /portal ", pointer));
             if (has_placeholder(item.text)) {

@@ -1,5 +1,6 @@
 #include "http/api/plans/plan_body.hpp"
 #include "http/text/wording.hpp"
+#include "ledger/policy/named_terms.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "projections/export/value_json.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
@@ -18,7 +19,9 @@ JsonValue without_nulls(JsonValue object) {
 
 std::optional<JsonValue> limit_plan_entry(const JsonValue& shown) {
     JsonValue entry = json_object();
-    copy_members(entry, shown, {"workspace", "slug", "name", "rateLimit", "keyRateLimit", "quota"});
+    copy_members(entry, shown,
+                 {"workspace", "slug", "name", "rateLimit", "keyRateLimit", "quota", "scopes",
+                  "namedLimits"});
     return without_nulls(entry);
 }
 
@@ -42,6 +45,19 @@ std::string plan_users_text(const JsonValue& shown) {
            counted(accounts, "account", "accounts");
 }
 
+// Also for a plan that stays as it is, since the same run may remove one of its meters.
+void check_named_terms(ConfigPlanner& planner, const ConfigChange& change, const PlanTerms& terms) {
+    if (terms.named_limits.empty() && !terms.scopes) return;
+    const std::optional<WorkspaceDocument> workspace = planner.planned_workspace(change.workspace);
+    if (!workspace) return;
+    std::vector<std::string> old_scopes;
+    if (change.shown)
+        for (const JsonValue& old : items_at(*change.shown, "scopes"))
+            old_scopes.push_back(old.text);
+    if (const auto valid = require_valid_plan(*workspace, terms, old_scopes); !valid)
+        planner.refuse(valid.error());
+}
+
 void plan_limit_plan(ConfigPlanner& planner, ConfigChange& change) {
     change.workspace = text_at(change.stated(), "workspace");
     if (!is_slug(change.workspace))
@@ -51,6 +67,7 @@ void plan_limit_plan(ConfigPlanner& planner, ConfigChange& change) {
     const Parsed<PlanBody> read =
         parse_plan(to_json(without_fields(change.stated(), {"workspace"})));
     if (!read) return planner.refuse(read.faults());
+    check_named_terms(planner, change, read->terms);
     if (!change.shown) {
         planner.require_workspace(change.workspace, "/workspace");
         return change.compare({}, normalized_plan(*read));

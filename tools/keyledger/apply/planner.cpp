@@ -1,11 +1,13 @@
 #include "tools/keyledger/apply/planner.hpp"
 
+#include "http/api/workspaces/workspace_body.hpp"
 #include "http/responses/messages.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/scope.hpp"
 #include "tools/keyledger/api/own_key.hpp"
 #include "tools/keyledger/apply/blank_values.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
+#include "tools/keyledger/apply/meter_order.hpp"
 
 #include <algorithm>
 #include <map>
@@ -122,6 +124,19 @@ void ConfigPlanner::require_workspace(const std::string& slug, std::string_view 
     known_workspaces_.insert(slug);
 }
 
+std::optional<WorkspaceDocument> ConfigPlanner::planned_workspace(const std::string& slug) {
+    const auto read = parse_workspace(to_json(
+        without_fields(workspace_after(slug), {"revision", "seq", "createdAt", "changedAt"})));
+    return read ? std::optional(read->document) : std::nullopt;
+}
+
+JsonValue ConfigPlanner::workspace_after(const std::string& slug) {
+    for (const ConfigChange& change : changes_)
+        if (change.kind == &workspace_kind && change.name == slug) return change.stated();
+    const HttpAnswer answer = api_.ask(api_.call("GET", "/v1/workspaces/" + slug));
+    return parse_answer(answer.body).value_or(JsonValue{});
+}
+
 void ConfigPlanner::plan_entry(ConfigChange change) {
     if (change.stated().text.find("\u00a0") != std::string::npos)
         return refuse("", "Replace the no-break spaces with ordinary ones.");
@@ -234,13 +249,7 @@ void ConfigPlanner::order_default_plans() {
 void ConfigPlanner::keep_default_plans() {
     for (const ConfigChange& removal : removals_) {
         if (removal.kind != &plan_kind) continue;
-        const auto listed = std::ranges::find_if(changes_, [&](const ConfigChange& change) {
-            return change.kind == &workspace_kind && change.name == removal.workspace;
-        });
-        const HttpCall call = api_.call("GET", "/v1/workspaces/" + removal.workspace);
-        const JsonValue workspace = listed != changes_.end()
-                                        ? listed->stated()
-                                        : parse_answer(api_.ask(call).body).value_or(JsonValue{});
+        const JsonValue workspace = workspace_after(removal.workspace);
         if (text_at(workspace, "defaultPlan") == text_at(*removal.shown, "slug"))
             note_failure(api_.fail(removal.title() + " can't be removed: it is the default plan",
                                    ExitCode::conflict));
@@ -263,6 +272,7 @@ std::vector<ConfigChange> ConfigPlanner::plan(const ConfigFiles& files) {
     // the identity document follows them, because changing it can end the caller's session.
     changes_.insert(std::ranges::find(changes_, &identity_kind, &ConfigChange::kind),
                     removals_.rbegin(), removals_.rend());
+    if (exit_code_ == ExitCode::success) order_meter_changes(changes_);
     return std::move(changes_);
 }
 

@@ -56,11 +56,14 @@ public:
     void refuse(const std::vector<FieldFault>& faults);
     void refuse(const Rejection& rejection);
     void require_workspace(const std::string& slug, std::string_view pointer);
+    // The workspace as this run leaves it. Nothing if it has mistakes, or can't be read.
+    std::optional<WorkspaceDocument> planned_workspace(const std::string& slug);
     std::optional<JsonValue> understand(const HttpAnswer& answer, Promised promised);
 
 private:
     void plan_section(const ConfigKind& kind, const std::vector<ConfigEntry>& entries);
     void plan_entry(ConfigChange change);
+    JsonValue workspace_after(const std::string& slug);
     void order_default_plans();
     void keep_default_plans();
     void note_failure(ExitCode code);

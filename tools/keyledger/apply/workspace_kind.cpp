@@ -78,6 +78,12 @@ void plan_workspace_update(ConfigPlanner& planner, ConfigChange& change,
     if (patched && is_same_json(workspace_fields(patched->document), wanted)) return;
     change.method = "PUT";
     change.body = sent;
+    // The server also keeps these if a replacement leaves them out.
+    if (after.meters.empty() && !before.meters.empty()) add_member(change.body, "meters", {});
+    if (!before.portal || !before.portal->statements.has_value()) return;
+    for (JsonValue& field : change.body.items)
+        if (field.name == "portal" && after.portal && !field.find("statements"))
+            add_member(field, "statements", {});
 }
 
 void plan_workspace(ConfigPlanner& planner, ConfigChange& change) {

@@ -53,6 +53,7 @@ std::string plan_line(const Event& event) {
     if (const auto& each = set.after.key_rate_limit)
         write_rate_limit(writer.key("keyRateLimit"), each);
     write_quota_limit(writer.key("quota"), set.after.quota);
+    write_newer_plan_terms(writer, set.after);
     writer.end_object();
     return text + "\n";
 }

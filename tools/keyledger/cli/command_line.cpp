@@ -261,6 +261,7 @@ std::string fault_of_line(const CommandRow& row, const CommandLine& line) {
     }
     for (const CommandFlag& flag : flags_of(row)) {
         if (!flag.is_needed || line.has(std::string(flag.name))) continue;
+        if (line.has(std::string(flag.unless))) continue;
         return before + ": --" + std::string(flag.name) + " is missing" + see;
     }
     return {};

@@ -37,6 +37,7 @@ struct CommandFlag {
     bool is_needed = false;
     char letter = 0;  // -o; 0: it has none
     Repeated repeated = usual_repeat(value);
+    std::string_view unless{};  // the flag that can take the place of a needed one
 };
 
 // In place of the help of a flag that only remains for released scripts.

@@ -7,6 +7,25 @@
 #include <string>
 
 namespace keyledger { inline namespace tools {
+namespace {
+
+// A customer can have 128 named quotas, which `customers get` shows.
+std::string customer_quotas_text(const JsonValue& customer) {
+    std::string text = cell_text(member_at(customer, "limits.quota"));
+    const JsonValue* const named = member_at(customer, "limits.namedLimits");
+    if (!named) return text;
+    int shown = 0;
+    for (const JsonValue& limit : named->items) {
+        if (text_at(limit, "kind") != "quota") continue;
+        if (++shown > 3) return text + "; ...";
+        const auto part = [&](std::string_view name) { return cell_text(limit.find(name)); };
+        text = text == "-" ? "" : text + "; ";
+        text += part("meter") + " " + part("used") + " of " + part("limit") + "/" + part("window");
+    }
+    return text;
+}
+
+}  // namespace
 
 ExitCode list_all_customers(Api& api) {
     constexpr Column columns[] = {
@@ -15,7 +34,7 @@ ExitCode list_all_customers(Api& api) {
         optional_column("HEALTH", "health.state"),
         {"PLAN", "plan"},
         optional_column("NEXT PLAN", "nextPlan"),
-        {"QUOTA", "limits.quota"},
+        {"QUOTA", "limits.quota", customer_quotas_text},
         {"PERIOD ENDS", "period.until"},
         optional_column("EXPIRES", "expiresAt"),
         {"NAME", "name"},

@@ -1,9 +1,12 @@
 // `keyledger accounts ...`, and the commands of `keys` that concern a quota's balance.
 
+#include "http/text/json_build.hpp"
 #include "http/text/wording.hpp"
+#include "ledger/base/bytes.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
+#include <algorithm>
 #include <string>
 
 namespace keyledger { inline namespace tools {
@@ -59,6 +62,17 @@ ExitCode close_named_account(Api& api) {
     return close_after_asking(api, payer_path(api));
 }
 
+// `cost` and `refunded` leave out the meters, so they would read as if nothing had happened.
+std::string metered_refund_text(JsonValue result) {
+    JsonValue units = *result.find("meters");
+    if (number_at(result, "cost") != 0U) add_member(units, "cost", *result.find("refunded"));
+    units.name = "refunded";
+    std::ranges::replace(result.items, units.name, units, &JsonValue::name);
+    std::erase_if(result.items,
+                  [](const JsonValue& one) { return one.name == "cost" || one.name == "meters"; });
+    return table_text(details_of(result), terminal_columns());
+}
+
 }  // namespace
 
 ExitCode close_after_asking(Api& api, const std::string& path) {
@@ -72,6 +86,10 @@ ExitCode change_balance(Api& api, const std::string& path, const std::string& ac
                         const std::string& amount, Promised promised) {
     RequestBody body(api.line());
     body.number(amount, amount);
+    if (action != "credit")
+        body.amounts("meter", "meters");
+    else if (const auto meter = api.line().value("meter"))
+        body.set("meter", json_text(is_utf8(*meter) ? *meter : ""));  // empty must not mean `cost`
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const HttpCall call = api.call("POST", path + ":" + action, body.text());
@@ -89,6 +107,7 @@ ExitCode change_balance(Api& api, const std::string& path, const std::string& ac
                      "failed work cost",
                  ExitCode::success);
     }
+    if (action == "refund" && result.find("meters")) return api.show(result, metered_refund_text);
     return api.show(result);
 }
 

@@ -10,9 +10,21 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
+std::string limit_names_text(const JsonValue& plan) {
+    JsonValue names = json_array({});
+    if (const JsonValue* limits = plan.find("namedLimits"))
+        for (const JsonValue& limit : limits->items) names.items.push_back(json_text(limit.name));
+    return names.items.size() > 4 ? std::to_string(names.items.size()) : cell_text(&names);
+}
+
 constexpr Column plan_columns[] = {
-    {"SLUG", "slug"},        {"RATE LIMIT", "rateLimit"},     {"QUOTA", "quota"},
-    {"KEYS", "usedBy.keys"}, {"ACCOUNTS", "usedBy.accounts"}, {"NAME", "name"},
+    {"SLUG", "slug"},
+    {"RATE LIMIT", "rateLimit"},
+    {"QUOTA", "quota"},
+    {.title = "NAMED LIMITS", .member = "", .text = limit_names_text, .is_optional = true},
+    {"KEYS", "usedBy.keys"},
+    {"ACCOUNTS", "usedBy.accounts"},
+    {"NAME", "name"},
 };
 
 std::string plans_path(const Api& api) {

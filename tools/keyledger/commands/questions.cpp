@@ -68,6 +68,14 @@ std::string what_is_not_known(const JsonValue* rules) {
     return {};
 }
 
+std::string rule_detail_text(const JsonValue& rule) {
+    std::string detail = cell_text(rule.find("detail"));
+    if (!rule.find("meter") || detail == "not_in_ledger" || detail == "-") return detail;
+    const std::string meter = cell_text(rule.find("meter"));
+    if (detail.starts_with('-')) return meter + ": a debt of " + detail.substr(1);
+    return meter + ": " + detail + " left before any overage";
+}
+
 std::string explanation_text(const JsonValue& value) {
     constexpr Column columns[] = {{"RULE", "rule"},
                                   {"RESULT", "result"},
@@ -77,10 +85,11 @@ std::string explanation_text(const JsonValue& value) {
                                   {"REASON", "event.reason"},
                                   optional_column("ACCOUNT", "account"),
                                   optional_column("LIMIT", "limit"),
+                                  optional_column("NAMED LIMIT", "limitName"),
                                   optional_column("PLAN", "plan"),
                                   optional_column("RATE LIMIT", "rateLimit"),
                                   optional_column("QUOTA", "quota"),
-                                  {"DETAIL", "detail"}};
+                                  {"DETAIL", "detail", rule_detail_text}};
     Table table{titles_of(columns), {}};
     const JsonValue* const rules = value.find("rules");
     if (rules) {
@@ -95,6 +104,8 @@ std::string explanation_text(const JsonValue& value) {
     if (!is_said) out += ", decided by " + cell_text(decided);
     if (value.find("unknown")) out += " (unknown: " + cell_text(value.find("unknown")) + ")";
     if (code == "valid") out += what_is_not_known(rules);
+    if (const JsonValue* const spent = value.find("spentMeters"))
+        out += "\nA quota is used up on: " + cell_text(spent) + ". Add --meter to include it.";
     return out + "\n\n" + table_text(table, 0);
 }
 
@@ -131,6 +142,7 @@ ExitCode verify_token(Api& api) {
     body.text("ip", "ip");
     body.text("origin", "origin");
     body.number("cost", "cost");
+    body.amounts("meter", "meters");
     body.truth("durable", "durable");
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     if (!is_utf8(token.text)) return api.fail("the token is not UTF-8", ExitCode::error);
@@ -184,6 +196,7 @@ ExitCode list_access(Api& api) {
 ExitCode explain_key(Api& api) {
     Parameters parameters = parameters_of(api.line(), {{"at", "at"},
                                                        {"secret", "secret"},
+                                                       {"meter", "meters"},
                                                        {"scopes", "scopes"},
                                                        {"resource", "resource"},
                                                        {"environment", "environment"},

@@ -116,6 +116,7 @@ ExitCode create_workspace(Api& api) {
     body.text("prefix", "prefix");
     body.resource_scopes();
     body.token_from();
+    body.meters();
     body.text("max-key-lifetime", "maxKeyLifetime");
     body.text("suspend-unused-after", "suspendUnusedAfter");
     body.text("on-stale", "onStale");
@@ -151,6 +152,7 @@ ExitCode update_workspace(Api& api) {
     body.text("name", "name");
     body.resource_scopes();
     body.token_from();
+    body.meters();
     body.text("max-key-lifetime", "maxKeyLifetime");
     body.text("suspend-unused-after", "suspendUnusedAfter");
     body.text("on-stale", "onStale");
@@ -173,7 +175,7 @@ ExitCode update_workspace(Api& api) {
     if (body.is_empty() && body.problem().empty()) {
         return api.fail(
             "nothing to change; use --file PATCH, --name, --max-key-lifetime, --on-stale, "
-            "--default-plan, --require-customer, --token-from, --free, "
+            "--default-plan, --require-customer, --token-from, --free, --meter, "
             "--stale-for, --suspend-unused-after, --derived-tokens, --resource-scopes or a "
             "--portal-* flag",
             ExitCode::usage);

@@ -421,7 +421,8 @@ private:
         std::int64_t left = quota_remaining(*key.quota(), use, now_);
         // Otherwise --bill charges the account, which leaves this quota untouched.
         if (!key.settings.account) {
-            const LostKey& lost = lost_.keys.at(to_text(key.id));
+            const auto& units = lost_.keys.at(to_text(key.id)).units;
+            const LostAmounts lost = units.contains("") ? units.at("") : LostAmounts{};
             left += static_cast<std::int64_t>(lost.cost - lost.refunded) - lost.net_credits();
             // Only an import can start below the limit.
             if (key.origin != Origin::imported || key.workspace == system_slug ||
@@ -442,8 +443,8 @@ private:
             if (account.settings.owner.empty())
                 return leave("its customer is lost too, and the other copy lacks the owner");
             // The server refuses these terms if the owner is a customer with others.
-            JsonValue terms =
-                settings_to_bring(account, ~(managed_settings | bit_of(Setting::owner)));
+            JsonValue terms = settings_to_bring(
+                account, ~(managed_settings | bit_of(Setting::owner)) | named_limit_settings);
             const JsonValue own = settings_to_bring(account, bit_of(Setting::quota_override));
             if (!own.items.empty()) put_member(terms, "quota", own.items.front());
             add_member(item, "customer", std::move(terms));

@@ -46,6 +46,10 @@ JsonValue narrower_portal(JsonValue here, const JsonValue& there) {
     // A missing maximum allows no grace period, and compares as the shortest.
     if (parse_duration(text_at(there, "maxGrace")) < parse_duration(text_at(here, "maxGrace")))
         put_member(here, "maxGrace", value_at(there, "maxGrace"));
+    // The default lies between false and true.
+    const JsonValue shows = value_at(there, "statements");
+    if (value_at(here, "statements").truth || (shows.kind == JsonKind::boolean && !shows.truth))
+        put_member(here, "statements", shows);
     return here;
 }
 
@@ -70,6 +74,7 @@ std::optional<JsonValue> narrower_in_workspace(const JsonValue& here, const Json
     if (name == "environments") return narrower_environments(here, lost);
     if (name == "resourceScopes") return narrower_resource_scopes(here, there);
     if (name == "tokenFrom") return common_items(here, there, is_same_setting);
+    if (name == "meters" && there.kind == JsonKind::null) return here;
     if (name == "portal") return narrower_portal(here, there);
     if (name == "scopes") {
         return narrower_list(here, there, [](const JsonValue& outer, const JsonValue& inner) {
@@ -105,6 +110,7 @@ bool is_within_all_environments(const JsonValue& rate, const JsonValue& workspac
 std::optional<JsonValue> narrower_in_plan(const JsonValue& here, const JsonValue& there,
                                           const InBothCopies& workspace) {
     if (there.name == "name" || there.name == "deleted") return here;
+    if (there.name == "namedLimits" && there.kind == JsonKind::null) return here;
     if (there.name == "quota") return narrower_limit(here, there);
     if (there.name == "keyRateLimit" && here.kind == there.kind) return narrower_limit(here, there);
     if (there.name != "rateLimit") return {};
@@ -114,6 +120,17 @@ std::optional<JsonValue> narrower_in_plan(const JsonValue& here, const JsonValue
     if (there.kind == JsonKind::null && !is_within_all_environments(here, workspace.there))
         return {};
     return narrower_limit(here, there);
+}
+
+// Unlike other lists, an empty one differs from none: it allows nothing.
+void compare_plan_scopes(Difference& difference, const JsonValue& here, const JsonValue& there) {
+    const auto allowed = [](const JsonValue& cap) {
+        return cap.kind == JsonKind::null ? json_array({"*"}) : cap;
+    };
+    JsonValue both = common_items(allowed(here), allowed(there), covers_scope);
+    std::ranges::sort(both.items, {}, &JsonValue::text);
+    if (!is_same_setting(allowed(here), allowed(there)))
+        difference.narrow(allowed(here), there, both);
 }
 
 }  // namespace
@@ -163,7 +180,7 @@ Difference plan_difference(const JsonValue& here, const JsonValue& changed,
     Difference difference;
     for (const JsonValue& there : changed.items) {
         const JsonValue& ours = value_at(here, there.name);
-        if (is_same_setting(ours, there)) continue;
+        if (there.name == "scopes" || is_same_setting(ours, there)) continue;
         if (const auto both = narrower_in_plan(ours, there, workspace))
             difference.narrow(ours, there, *both);
         else
@@ -171,6 +188,8 @@ Difference plan_difference(const JsonValue& here, const JsonValue& changed,
     }
     for (JsonValue& limit : difference.repair.patch.items)
         limit = limit_patch(value_at(here, limit.name), limit);
+    if (const JsonValue* scopes = changed.find("scopes"))
+        compare_plan_scopes(difference, value_at(here, "scopes"), *scopes);
     return difference;
 }
 

@@ -16,7 +16,9 @@ struct Repair {
     JsonValue patch = json_object();
     // The rest is for keys.
     std::optional<JsonValue> scopes;
-    bool closes = false;  // an account
+    JsonValue caps = json_object();  // the `overageCaps` to lower
+    std::string owner;               // of those
+    bool closes = false;             // an account
     bool suspends = false;
     std::vector<std::uint64_t> ended_versions;  // of older tokens
     bool keeps_older_token = false;

@@ -46,8 +46,11 @@ void subtract_delivered(LostChanges& lost, const JsonValue& used) {
     for (const JsonValue& row : items_at(used, "rows")) {
         const std::uint64_t count = number_at(row, "count").value_or(0);
         const auto key = lost.keys.find(text_at(row, "keyId"));
-        if (count > 0 && key != lost.keys.end())
-            key->second.cost -= std::min(key->second.cost, number_at(row, "cost").value_or(0));
+        if (count == 0 || key == lost.keys.end()) continue;
+        for (const auto& [meter, delivered] : amounts_of_row(row)) {
+            std::uint64_t& cost = key->second.units[meter].cost;
+            cost -= std::min(cost, delivered.cost);
+        }
     }
 }
 
@@ -79,7 +82,8 @@ Result<std::vector<std::string>, ExitCode> discount_edge_reports(Api& api, LostC
     if (api.line().has("edges-gone")) return edges;
     for (const auto& [id, run] : lost.runs) {
         for (const auto& [number, costs] : run.last_costs)
-            for (const auto& [key, cost] : costs) lost.keys[key].in_flight += cost;
+            for (const auto& [of, cost] : costs)
+                lost.keys[of.first].units[of.second].in_flight += cost;
         if (!run.last_costs.empty()) edges.push_back(id.first);
     }
     return edges;

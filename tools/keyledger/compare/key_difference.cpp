@@ -37,6 +37,8 @@ public:
             if (there.name == "customerSince" && here_.find("customerSince")) continue;
             if (there.name == "scopes")
                 compare_scopes(ours, there);
+            else if (there.name == "overageCaps")
+                compare_setting(Setting::overage_caps, ours, there);
             else if (const KeyMember* member = find_key_member(there.name))
                 compare_setting(member->setting, ours, there);
             else
@@ -173,6 +175,22 @@ private:
         found_.repair.scopes = std::move(both);
     }
 
+    void compare_caps(const JsonValue& ours, const JsonValue& there) {
+        Repair& repair = found_.repair;
+        repair.owner = text_at(here_, "owner");
+        if (repair.owner.empty() || !here_.find("customerSince"))
+            return found_.leave(there.name, there);
+        JsonValue both = ours.kind == JsonKind::object ? ours : json_object();
+        for (const JsonValue& cap : there.items) {
+            const auto own = number_at(ours, cap.name);
+            if (own && own <= number_at(there, cap.name)) continue;
+            put_member(both, cap.name, cap);
+            put_member(repair.caps, cap.name, cap);
+        }
+        if (!repair.caps.items.empty()) found_.miss(there.name, there);
+        if (!is_same_setting(both, there)) found_.lose(there.name, there);
+    }
+
     // Without `both`, no request is allowed in both copies, which only a suspension can express.
     void settle(const JsonValue& ours, const JsonValue& there,
                 const std::optional<JsonValue>& both) {
@@ -215,8 +233,11 @@ private:
             case Setting::plan:
             case Setting::next_plan:
             case Setting::quota_override:
+            case Setting::named_limits:
                 // The plan itself may differ in the other copy, or be missing here.
                 return found_.leave(there.name, there);
+            case Setting::overage_caps:
+                return compare_caps(ours, there);
             case Setting::billing_anchor:
             case Setting::next_plan_at:
                 return found_.lose(there.name, there);

@@ -267,14 +267,16 @@ private:
         }
         const std::string workspace = text_at(key, "workspace");
         const bool is_admin = workspace == system_slug;
-        if (lost_.is_exact && lost.net_credits() != 0)
-            difference.lose("credits", json_number(std::to_string(lost.net_credits())));
-        if (lost_.is_exact && lost.cost > 0 && !is_admin)
-            difference.lose("usage", json_number(lost.cost));
-        if (lost_.is_exact && lost.refunded > 0)
-            difference.lose("refunds", json_number(lost.refunded));
-        if (!is_admin && api_.line().value("workspace").value_or(workspace) == workspace)
-            note_units(id, key, lost, is_here);
+        for (const auto& [meter, units] : lost.units) {
+            if (!lost_.is_exact) break;
+            const std::string of = meter.empty() ? "" : ":" + meter;
+            if (units.net_credits() != 0)
+                difference.lose("credits" + of, json_number(std::to_string(units.net_credits())));
+            if (units.cost > 0 && !is_admin) difference.lose("usage" + of, json_number(units.cost));
+            if (units.refunded > 0) difference.lose("refunds" + of, json_number(units.refunded));
+            if (!is_admin && api_.line().value("workspace").value_or(workspace) == workspace)
+                note_units({id, meter}, key, lost, is_here);
+        }
         const RepairTurn turn = is_admin ? RepairTurn::admin_key : RepairTurn::key;
         report({text_at(key, "origin") == "account" ? "account" : "key", id, workspace,
                 id == caller_ ? RepairTurn::caller : turn},
@@ -282,16 +284,16 @@ private:
     }
 
     // The usage of a key that this ledger lacks goes to its account.
-    void note_units(const std::string& id, const JsonValue& key, const LostKey& lost,
+    void note_units(const KeyAndMeter& of, const JsonValue& key, const LostKey& lost,
                     bool is_here) {
-        if (!lost_.is_exact) return;
-        if (is_here && lost.net_credits() != 0 && !lost.revoked &&
-            text_at(key, "status") != "revoked")
-            units_[id].credits = lost.net_credits();
-        if (!is_here && lost.net_credits() != 0 && !lost.revoked && text_at(key, "account").empty())
-            orphans_[id].credits = lost.net_credits();
-        if (is_here && lost.cost > 0) reportable_[id] = lost.cost;
-        if (lost.cost == lost.refunded) return;
+        const auto& [id, meter] = of;
+        const LostAmounts& amounts = lost.units.at(meter);
+        if (const std::int64_t credits = amounts.net_credits(); credits != 0 && !lost.revoked) {
+            if (is_here && text_at(key, "status") != "revoked") units_[of].credits = credits;
+            if (!is_here && text_at(key, "account").empty()) orphans_[of].credits = credits;
+        }
+        if (is_here && amounts.cost > 0) reportable_[of] = amounts.cost;
+        if (amounts.cost == amounts.refunded) return;
         const std::string payer = is_here ? id : text_at(key, "account");
         const auto has_customer = [&](const JsonValue& side) {
             const auto& account = in_both("/v1/keys/", text_at(side, "account"), lost_.keys);
@@ -299,14 +301,14 @@ private:
         };
         if (lost.after.find("owner") && (has_customer(lost.before) || has_customer(lost.after))) {
             unbillable_.push_back(id + " changed its customer, so charge each their part by hand");
-            reportable_.erase(id);
+            reportable_.erase(of);
             return;
         }
         const bool has_payer =
             is_here || in_both("/v1/keys/", payer, lost_.keys).here.kind != JsonKind::null;
         if (!has_payer) lost_payers_[id] = payer.empty() ? id : payer;
-        LostUnits& units = has_payer ? units_[payer] : orphans_[lost_payers_[id]];
-        units.used += static_cast<std::int64_t>(lost.cost - lost.refunded);
+        LostUnits& units = has_payer ? units_[{payer, meter}] : orphans_[{lost_payers_[id], meter}];
+        units.used += static_cast<std::int64_t>(amounts.cost - amounts.refunded);
     }
 
     // This reads all usage since the restore, so only billing waits for it.
@@ -314,7 +316,7 @@ private:
         if (reportable_.empty()) return {};
         awaited_edges_ = TRY(discount_edge_reports(api_, lost_));
         for (const auto& [id, cost] : reportable_) {
-            const LostKey& lost = lost_.keys.at(id);
+            const LostAmounts& lost = lost_.keys.at(id.first).units.at(id.second);
             if (lost.cost == cost && lost.in_flight == 0) continue;
             units_[id].used -= static_cast<std::int64_t>(cost - lost.cost);
             units_[id].in_flight = lost.in_flight;
@@ -336,19 +338,29 @@ private:
             return difference;
         };
         const BroughtBack back = bring_back_keys(api_, lost_, copy_, wider_, compare);
-        for (const auto& [there, here] : back.ids) {
-            const auto orphan = orphans_.extract(there);
-            if (orphan.empty()) continue;
-            LostUnits& units = units_[here];
-            units.credits += orphan.mapped().credits;
-            units.used += orphan.mapped().used;
-        }
+        std::erase_if(orphans_, [&](const auto& orphan) {
+            const auto here = back.ids.find(orphan.first.first);
+            if (here == back.ids.end()) return false;
+            LostUnits& units = units_[{here->second, orphan.first.second}];
+            units.credits += orphan.second.credits;
+            units.used += orphan.second.used;
+            return true;
+        });
         return back.worst;
     }
 
+    static std::set<std::string> payers_in(const UnitsByPayer& all) {
+        std::set<std::string> payers;
+        for (const auto& [of, units] : all) payers.insert(of.first);
+        return payers;
+    }
+
     void note_unbillable() {
+        // Each meter of a key has given the same advice.
+        unbillable_.erase(std::unique(unbillable_.begin(), unbillable_.end()), unbillable_.end());
+        const std::set<std::string> orphans = payers_in(orphans_);
         for (const auto& [id, payer] : lost_payers_)
-            if (orphans_.contains(payer))
+            if (orphans.contains(payer))
                 unbillable_.push_back("this ledger lacks " + id +
                                       ", so charge its usage to its replacement, unless "
                                       "--bring-back --bill does that");
@@ -362,7 +374,8 @@ private:
     }
 
     ExitCode bill() {
-        const std::string payers = counted(units_.size(), "key or account", "keys or accounts");
+        const std::string payers =
+            counted(payers_in(units_).size(), "key or account", "keys or accounts");
         if (!api_.line().has("bill")) {
             if (units_.empty()) return ExitCode::success;
             return api_.fail(
@@ -643,7 +656,7 @@ private:
     UnitsByPayer orphans_;                            // of payers that this ledger lacks
     std::map<std::string, std::string> lost_payers_;  // which of them pays for a key
     // The lost costs of keys that this ledger has. It drops what edges report of other keys.
-    std::map<std::string, std::uint64_t> reportable_;
+    std::map<KeyAndMeter, std::uint64_t> reportable_;
     std::size_t other_losses_ = 0, unknown_ = 0;
     std::optional<ExitCode> failed_;
 };

@@ -78,7 +78,8 @@ struct LossAdder {
         const bool is_undone = stated && stated->text.starts_with('-');
         const auto units =
             is_undone ? parse_whole_number(stated->text.substr(1)) : number_at(data, "units");
-        (is_undone ? key().withdrawn : key().credits) += units.value_or(0);
+        LostAmounts& amounts = key().units[text_at(data, "meter")];
+        (is_undone ? amounts.withdrawn : amounts.credits) += units.value_or(0);
         return units.has_value();
     }
     bool use() const {
@@ -88,17 +89,20 @@ struct LossAdder {
         auto& last_costs = lost.runs[lost_run_id(data, "node")].last_costs;
         for (const JsonValue& row : rows) {
             // Any other row without checks is an account's part in what its keys have used.
-            const bool is_charge = &row == rows.data() && row.find("remaining") != nullptr;
+            const std::string id = text_at(row, "keyId");
+            const bool is_charge = data.find("continues")
+                                       ? id == lost.last_charged
+                                       : &row == rows.data() && row.find("remaining") != nullptr;
+            if (is_charge && row.find("meters")) lost.last_charged = id;
             if (number_at(row, "count") == 0U && !is_charge) continue;
             lost.checks += number_at(row, "count").value_or(0);
-            const std::uint64_t cost = number_at(row, "cost").value_or(0);
-            const std::uint64_t refunded = number_at(row, "refunded").value_or(0);
-            if (cost == 0 && refunded == 0) continue;
-            LostKey& used = lost.keys[text_at(row, "keyId")];
-            used.cost += cost;
-            used.refunded += refunded;
-            if (used.time.empty()) stamped(used);
-            if (flush > 0) last_costs[flush].emplace_back(text_at(row, "keyId"), cost);
+            for (const auto& [meter, amounts] : amounts_of_row(row)) {
+                LostKey& used = lost.keys[id];
+                used.units[meter].cost += amounts.cost;
+                used.units[meter].refunded += amounts.refunded;
+                if (used.time.empty()) stamped(used);
+                if (flush > 0) last_costs[flush].emplace_back(KeyAndMeter(id, meter), amounts.cost);
+            }
         }
         while (!last_costs.empty() &&
                last_costs.rbegin()->first - last_costs.begin()->first >= usage_request_reports_max)
@@ -144,6 +148,9 @@ struct LossAdder {
             const JsonValue* const old = value_at(data, "before").find(term.name);
             if (!old || *old != term) put_member(plan.after, term.name, term);
         }
+        for (const char* name : {"scopes", "namedLimits"})
+            if (!is_deleted && value_at(data, "before").find(name) && !terms.find(name))
+                put_member(plan.after, name, {});
         return true;
     }
     bool set_identity() const {
@@ -235,6 +242,22 @@ static_assert(has_all_loss_rules(std::type_identity<AnyFact>{}),
               "Say in loss_rules what it means when a restore loses the new event.");
 
 }  // namespace
+
+std::map<std::string, LostAmounts> amounts_of_row(const JsonValue& row) {
+    std::map<std::string, LostAmounts> all;
+    all[""] = {.cost = number_at(row, "cost").value_or(0),
+               .refunded = number_at(row, "refunded").value_or(0)};
+    for (const JsonValue& use : items_at(row, "meters")) {
+        const std::string meter = text_at(use, "meter"), units = value_at(use, "units").text;
+        if (is_built_in_meter(meter)) continue;
+        if (units.starts_with('-'))
+            all[meter].refunded += parse_whole_number(units.substr(1)).value_or(0);
+        else
+            all[meter].cost += parse_whole_number(units).value_or(0);
+    }
+    std::erase_if(all, [](const auto& one) { return one.second.cost + one.second.refunded == 0; });
+    return all;
+}
 
 bool is_bookkeeping(std::string_view type) {
     const LossRule* const rule = find_loss_rule(type);

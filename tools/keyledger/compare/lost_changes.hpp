@@ -34,14 +34,21 @@ struct LostRotation {
     Timestamp time{}, older_valid_until{};
 };
 
+struct LostAmounts {
+    std::uint64_t credits = 0, cost = 0, refunded = 0, withdrawn = 0;
+    std::uint64_t in_flight = 0;  // the part of `cost` that an edge may still deliver here
+    std::int64_t net_credits() const { return static_cast<std::int64_t>(credits - withdrawn); }
+};
+// What a row of usage takes or refunds, as in LostKey::units.
+std::map<std::string, LostAmounts> amounts_of_row(const JsonValue& row);
+using KeyAndMeter = std::pair<std::string, std::string>;
+
 struct LostKey : LostRecord {
     bool revoked = false;
     std::optional<bool> suspended;
     std::vector<LostRotation> rotations;
-    std::uint64_t credits = 0, cost = 0, refunded = 0, withdrawn = 0;
-    std::uint64_t in_flight = 0;    // the part of `cost` that an edge may still deliver here
-    std::uint64_t changed_seq = 0;  // unlike `seq`, never that of a check
-    std::int64_t net_credits() const { return static_cast<std::int64_t>(credits - withdrawn); }
+    std::map<std::string, LostAmounts> units;  // by meter; "" stands for the cost
+    std::uint64_t changed_seq = 0;             // unlike `seq`, never that of a check
 };
 
 // An event that concerns the whole ledger.
@@ -60,7 +67,7 @@ struct LostRun {
     Timestamp reported_at{};          // the newest one
     bool has_stopped = false;         // after it had delivered everything
     // The keys' costs in the newest reports, by number: as many as fit into one request.
-    std::map<std::uint64_t, std::vector<std::pair<std::string, std::uint64_t>>> last_costs;
+    std::map<std::uint64_t, std::vector<std::pair<KeyAndMeter, std::uint64_t>>> last_costs;
 };
 
 struct LostChanges {
@@ -71,6 +78,7 @@ struct LostChanges {
     std::vector<LostEvent> others;
     std::map<LostRunId, LostRun> runs;
     std::uint64_t checks = 0;
+    std::string last_charged;  // the key of the last charge or refund of meters
     std::uint64_t shared_until =
         0;  // both copies have the changes before this event, and no others
     // False if the caller may not read the server's events. All changes of the other copy are then

@@ -84,6 +84,11 @@ private:
         bool suspends = repair.suspends;
         // The server refuses some values, such as an expiry before the key's start.
         if (!repair.patch.items.empty()) suspends |= send("PATCH", path, repair.patch) == 400;
+        if (!repair.caps.items.empty()) {
+            const std::string home = "/v1/workspaces/" + url_encoded(planned.workspace);
+            send("PATCH", home + "/customers/" + url_encoded(repair.owner),
+                 body_with("overageCaps", repair.caps));
+        }
         if (repair.scopes)
             suspends |= send("PUT", path + "/scopes", body_with("scopes", *repair.scopes)) == 400;
         if (suspends && send("POST", path + ":suspend") == 200)

@@ -1,4 +1,4 @@
-// The plans and customers of Hostreach (declared in plan.hpp).
+// The plans and customers (declared in plan.hpp).
 
 #include "tools/keyledger/demo/plan.hpp"
 #include "tools/keyledger/demo/requests.hpp"
@@ -91,6 +91,48 @@ void plan_used_up_quota(DemoPlanner& planner, const DemoActor& by) {
     for (std::uint64_t i = 0; i < last_units + metered_programs.size(); ++i) planner.add_step(step);
 }
 
+Command add_token_meter(const LedgerView& state) {
+    const WorkspaceState& workspace = *state.workspace(horneross_product().workspace);
+    ChangeWorkspace change{workspace.document, workspace.revision};
+    change.document.meters = {{.name = "tokens"}};
+    return change;
+}
+
+NamedLimit token_quota(std::string name, std::uint64_t limit, CalendarUnit unit,
+                       std::uint64_t overage) {
+    return {.name = std::move(name),
+            .kind = LimitKind::quota,
+            .meter = "tokens",
+            .allowance = {.limit = limit,
+                          .window = {},
+                          .unit = unit,
+                          .time_zone = "UTC",
+                          .overdraft = 10'000},
+            .overage = overage};
+}
+
+// Horneross bills the tokens of its agents each evening. Twenty days make 6,200,000.
+void plan_overage(DemoPlanner& planner, const DemoStaff& staff) {
+    const std::string_view workspace = horneross_product().workspace;
+    const DemoCustomer& owner = horneross_product().customers.back();
+    planner.sign_up(staff.horneross_backend, workspace, owner, billing_day(planner, 20));
+    CreatePlan create{std::string(workspace), std::string(owner.plan), {}};
+    create.terms.name = "Agencia";
+    create.terms.named_limits = {
+        token_quota("daily", 1'000'000, CalendarUnit::day, 0),
+        token_quota("monthly", 5'000'000, CalendarUnit::month, 10'000'000)};
+    planner.react(planner.first_sign_up() - 1min, staff.administrator, add_token_meter);
+    planner.change(planner.first_sign_up() - 1min, staff.administrator, {}, std::move(create),
+                   "nueva lista de precios");
+    for (std::size_t ago = 1; ago < 30; ++ago) {
+        const auto charge = [=](const LedgerView& state) -> Command {
+            return ChargeKey{.key = state.customer(workspace, owner.name)->id,
+                             .meters = {{"tokens", 250'000 + ago * 3 % 5 * 30'000}}};
+        };
+        planner.react(billing_day(planner, ago) + 22h, staff.horneross_backend, charge);
+    }
+}
+
 }  // namespace
 
 void plan_accounts(DemoPlanner& planner, const DemoStaff& staff) {
@@ -119,6 +161,7 @@ void plan_accounts(DemoPlanner& planner, const DemoStaff& staff) {
         planner.change(planner.first_sign_up() - 1min, staff.administrator, {}, std::move(create),
                        "new price list");
     }
+    plan_overage(planner, staff);
 }
 
 }}  // namespace keyledger::tools

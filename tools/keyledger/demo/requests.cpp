@@ -133,9 +133,9 @@ private:
     Outcome outcome_of_account(Timestamp time) const {
         const KeyTerms terms = terms_of(state_, key_);
         const Outcome standing = terms.standing().outcome(time);
-        if (standing != Outcome::valid || !terms.account_quota) return standing;
-        const bool is_spent =
-            quota_remaining(*terms.account_quota, state_.use(terms.account->id), time) <= 0;
+        if (standing != Outcome::valid || !terms.quota(Limit::account_quota)) return standing;
+        const bool is_spent = quota_remaining(*terms.quota(Limit::account_quota),
+                                              state_.use(terms.account->id), time) <= 0;
         return is_spent ? Outcome::quota_exceeded : Outcome::valid;
     }
 
@@ -180,7 +180,7 @@ private:
 
     // Now and then a minute with more requests than its limit. Returns those within it.
     std::uint32_t rush(const Stretch& stretch, const Question& asked, double hours) {
-        const RateLimit* limit = KeyTerms(key_, workspace_).rate;
+        const RateLimit* limit = KeyTerms(key_, workspace_).rate();
         const Secret& current = key_.secrets.back();
         if (!limit || stretch.expected == 0 || !dice_.chance(rushes_per_hour * hours)) return 0;
         if (judge(key_, current, workspace_, asked, stretch.first) != Outcome::valid) return 0;
@@ -193,7 +193,7 @@ private:
              const Secret& secret) {
         Outcome outcome = judge(key_, secret, workspace_, asked, stretch.first);
         if (outcome == Outcome::valid) outcome = outcome_of_account(stretch.first);
-        const QuotaLimit* quota = KeyTerms(key_, workspace_).quota;
+        const QuotaLimit* quota = KeyTerms(key_, workspace_).quota();
         if (outcome == Outcome::valid && quota) {
             // What spends a quota is decided one by one (plan_scenes.cpp).
             if (quota_remaining(*quota, state_.use(key_.id), stretch.first) > 0) return;
@@ -217,7 +217,7 @@ private:
         row.secret_version = secret.version;
         row.outcome = outcome;
         const KeyTerms terms = terms_of(state_, key_);
-        row.overdrawn = is_valid && terms.account_quota != nullptr;
+        row.overdrawn = is_valid && terms.quota(Limit::account_quota) != nullptr;
         row.scope = asked.scopes.front();
         if (is_valid && asked.resource)
             row.resource.append(asked.resource->kind).append("/").append(asked.resource->id);

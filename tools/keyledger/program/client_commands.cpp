@@ -29,6 +29,8 @@ constexpr CommandFlag resource_scopes = repeatable(
 constexpr CommandFlag token_from =
     repeatable({"token-from", "PLACE",
                 "Where else gateways find tokens: header:NAME[:SCHEME] or query:NAME; repeatable"});
+constexpr CommandFlag meter =
+    repeatable({"meter", "NAME[=SCOPES]", "A meter, and the scopes that count on it; repeatable"});
 constexpr CommandFlag free_environments = {
     "free", "LIST", "All environments whose checks cost nothing, comma-separated"};
 constexpr CommandFlag on_stale = {"on-stale", "deny|serve",
@@ -59,6 +61,7 @@ constexpr CommandFlag create_flags[] = {
     derived_tokens,
     token_from,
     free_environments,
+    meter,
 };
 constexpr CommandFlag get_flags[] = {
     {"counts", "", "Also count its keys by status, and those that expire soon or are unused"},
@@ -75,9 +78,12 @@ constexpr CommandFlag update_flags[] = {
     derived_tokens,
     token_from,
     free_environments,
+    meter,
+    repeatable({"remove-meter", "NAME", "Remove a meter that no limit uses; repeatable"}),
     {"default-plan", "SLUG", "Make each new owner a customer on this plan"},
     repeatable({"portal-origin", "URL", "A site that may show the portal in a frame; repeatable"}),
     {"portal-max-grace", "DURATION", "How long a customer's old token may outlast its renewal"},
+    {"portal-statements", "true|false", "Show customers their statements [only with meters]"},
     {"portal-color", "COLOR", "Main color of the portal, such as '#5b3df5'"},
     {"portal-font", "NAMES", "Fonts of the portal, such as 'Inter, sans-serif'"},
     {"portal-radius", "PIXELS", "Radius of the portal's corners, from 0px to 24px"},
@@ -94,6 +100,7 @@ constexpr CommandFlag verify_flags[] = {
     address,
     web_origin,
     {"cost", "NUMBER", "Quota units to consume [1]"},
+    meter_units_flag,
     {"durable", "", "Record an allowed check before answering; for denials, see above"},
 };
 constexpr CommandFlag accept_gap{
@@ -138,6 +145,7 @@ constexpr CommandFlag explain_flags[] = {
     {"at", "SEQ|TIME", "As of this event or time, instead of now; can be in the future"},
     {"secret", "NUMBER", "Version of the key's secret to explain [newest]"},
     {"derived", "FILE", "Explain the derived token in this file; - is standard input"},
+    {"meter", "LIST", "Units of meters, such as emails=3; a name alone counts 1"},
     scopes,
     resource,
     environment,

@@ -55,6 +55,15 @@ inline constexpr CommandFlag time_zone_flag = {
     "time-zone", "ZONE", "Time zone of a calendar quota, such as Europe/Madrid [UTC]"};
 inline constexpr CommandFlag anchor_flag = {
     "anchor", "DAY", "Day on which the quota's month, week or year starts: 17, sunday or 03-17"};
+inline constexpr CommandFlag meter_units_flag =
+    repeatable({"meter", "METER=UNITS", "Units of a meter, such as emails=3; repeatable"});
+inline constexpr CommandFlag credited_meter_flag =
+    only_once({"meter", "METER", "The customer's meter that gets the credits [cost]"});
+inline constexpr CommandFlag named_limit_flag = repeatable(
+    {"named-limit", "NAME:FIELDS", "Such as daily:limit=100; 'daily:' removes it; repeatable"});
+constexpr CommandFlag cost_flag(std::string_view help) {
+    return {.name = "cost", .value = "NUMBER", .help = help, .is_needed = true, .unless = "meter"};
+}
 inline constexpr CommandFlag overdraft_flag = {
     "overdraft", "N|N%", "Units of the quota that each node may allow without asking [0]"};
 inline constexpr CommandFlag quota_lease_flag = {

@@ -28,6 +28,9 @@ constexpr CommandFlag set_flags[] = {
     anchor_flag,
     overdraft_flag,
     quota_lease_flag,
+    named_limit_flag,
+    repeatable({"overage-cap", "METER=UNITS",
+                "Their cap, which they can change; yours is a limit's `overage`"}),
     {"metadata", "JSON", "JSON object with your own data"},
     {"expires-at", "TIME", "When all their keys stop working, such as 14d for a trial"},
     fields_file_flag,
@@ -61,9 +64,12 @@ constexpr CommandFlag close_flags[] = {
 constexpr CommandFlag credit_flags[] = {
     workspace,
     {"units", "NUMBER", "Quota units to add; a negative number undoes a credit", true},
+    credited_meter_flag,
     no_wait_flag};
-constexpr CommandFlag charge_flags[] = {workspace, {"cost", "NUMBER", "Units to bill", true}};
-constexpr CommandFlag refund_flags[] = {workspace, {"cost", "NUMBER", "Units to give back", true}};
+constexpr CommandFlag charge_flags[] = {
+    workspace, cost_flag("Units to bill; optional with --meter"), meter_units_flag};
+constexpr CommandFlag refund_flags[] = {
+    workspace, cost_flag("Units to give back; optional with --meter"), meter_units_flag};
 constexpr CommandFlag events_flags[] = {
     workspace,
     {"uses", "", "Include usage, charges and refunds"},
@@ -72,7 +78,8 @@ constexpr CommandFlag events_flags[] = {
 constexpr CommandFlag portal_flags[] = {
     workspace,
     {"person", "TEXT", "Who opens the portal, for the history of the keys"},
-    {"rights", "LIST", "Any of create, rotate, revoke, origins; '' only looks [all but origins]"},
+    {"rights", "LIST",
+     "Any of create, rotate, revoke, caps, origins; '' only looks [all but origins]"},
     {"scopes", "LIST", "Scopes that their keys can have [all]"},
     {"environments", "LIST", "Environments that their keys can have [all]"},
     {"keys-max", "N", "How many working keys they can have"},
@@ -188,6 +195,7 @@ constexpr CommandRow rows[] = {
      .words = "customers refund",
      .summary = "Take used units off a customer's bill",
      .about = "Gives back at most what they have used; `refunded` says how much that was.\n"
+              "In JSON, that is only the cost, and `meters` has the units of meters.\n"
               "Use --idempotency-key, so that a retry doesn't refund twice.\n",
      .example =
          "keyledger customers refund cus_42 --workspace acme --cost 10 --idempotency-key job-7\n",
@@ -231,6 +239,7 @@ constexpr CommandRow rows[] = {
               "covers the plan. CSV adds up all plans, including free trials, and the\n"
               "table's COST also includes prepaid units. Without `lines`, bill\n"
               "cost + adjustments, and deduct prepaid and trial units yourself.\n"
+              "`lines` has no meters: bill those from `meterLines` in the same way.\n"
               "Prints nothing unless all statements have arrived. Warns if any is not final,\n"
               "or may lack checks.\n",
      .example =

@@ -8,14 +8,17 @@ namespace keyledger { inline namespace tools {
 namespace limit_commands {
 
 constexpr CommandFlag charge_flags[] = {
-    {"cost", "NUMBER", "Quota units to take", true},
+    cost_flag("Quota units to take; optional with --meter"),
+    meter_units_flag,
 };
 constexpr CommandFlag credit_flags[] = {
     {"units", "NUMBER", "Quota units to add; a negative number takes credits back", true},
+    credited_meter_flag,
     no_wait_flag,
 };
 constexpr CommandFlag refund_flags[] = {
-    {"cost", "NUMBER", "Quota units to give back", true},
+    cost_flag("Quota units to give back; optional with --meter"),
+    meter_units_flag,
 };
 
 constexpr CommandFlag name = {"name", "TEXT", "Display name, such as the customer's"};
@@ -92,7 +95,8 @@ constexpr CommandRow rows[] = {
      .about =
          "Gives back to the key and its account at most what they used in the current window;\n"
          "`refunded` says how much that was. An account gets back only what was charged to its\n"
-         "own ID. Use --idempotency-key, so that a retry doesn't refund twice.\n",
+         "own ID. Use --idempotency-key, so that a retry doesn't refund twice.\n"
+         "In JSON, `refunded` is only the cost, and `meters` has the units of meters.\n",
      .example = "keyledger keys refund key_01J00000000000000000000000 --cost 10 --idempotency-key "
                 "undo-7\n",
      .flags = refund_flags,

@@ -15,18 +15,22 @@ constexpr CommandFlag key_rate = {"key-rate-limit", "N/WINDOW",
                                   "Maximum checks of each of a customer's keys, such as 300/1m"};
 constexpr CommandFlag quota = {"quota", "N[/WINDOW]",
                                "Usage limit of each key or account, such as 10000/month"};
+constexpr CommandFlag scopes =
+    overridable({"scopes", "LIST", "The most that keys under the plan can do, comma-separated"});
 constexpr CommandFlag if_match = {"if-match", "REVISION",
                                   "Proceed only if the plan is still at this revision"};
 
-constexpr CommandFlag create_flags[] = {
-    workspace,      name,        rate,           key_rate,         quota,
-    time_zone_flag, anchor_flag, overdraft_flag, quota_lease_flag, fields_file_flag};
+constexpr CommandFlag create_flags[] = {workspace,        name,           rate,
+                                        key_rate,         quota,          time_zone_flag,
+                                        anchor_flag,      overdraft_flag, quota_lease_flag,
+                                        named_limit_flag, scopes,         fields_file_flag};
 constexpr CommandFlag list_flags[] = {workspace};
 constexpr CommandFlag get_flags[] = {workspace, as_of_flag};
 constexpr CommandFlag update_flags[] = {workspace,        name,           rate,
                                         key_rate,         quota,          time_zone_flag,
                                         anchor_flag,      overdraft_flag, quota_lease_flag,
-                                        fields_file_flag, if_match};
+                                        named_limit_flag, scopes,         fields_file_flag,
+                                        if_match};
 constexpr CommandFlag delete_flags[] = {
     workspace, {"yes", "", "Skip the confirmation; required without a terminal"}, if_match};
 
@@ -34,7 +38,12 @@ constexpr CommandRow rows[] = {
     {.run = via_api<create_limit_plan>,
      .words = "plans create",
      .summary = "Create a plan: limits for many keys or accounts",
-     .about = "Give it to a key or an account with --plan. Each has its own counters.\n",
+     .about =
+         "Give it to a key or an account with --plan. Each has its own counters.\n"
+         "A plan with named limits is only for customers. Each needs kind, meter, limit and "
+         "window.\n"
+         "A rate can add per=key and except=METER+METER, and a quota overage, overdraft, timeZone\n"
+         "and anchor: --named-limit daily:kind=quota,meter=emails,limit=100,window=day\n",
      .example =
          "keyledger plans create pro --workspace acme --rate-limit 300/1m --quota 10000/month "
          "--overdraft 1%\n",
@@ -62,7 +71,7 @@ constexpr CommandRow rows[] = {
      .summary = "Change a plan for all its keys and accounts",
      .about =
          "Fields that you leave out stay as they are, and so does what was used. An empty value\n"
-         "removes a limit: --quota ''.\n",
+         "removes a limit: --quota '', --scopes '', --named-limit daily: or daily:overage=.\n",
      .example = "keyledger plans update pro --workspace acme --quota 20000\n",
      .flags = update_flags,
      .argument = "SLUG",

@@ -8,6 +8,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 
 namespace keyledger { inline namespace tools {
@@ -178,7 +179,7 @@ ExitCode show_top_usage(Api& api) {
 }
 
 ExitCode show_usage_refusals(Api& api) {
-    constexpr Column columns[] = {
+    std::vector<Column> columns = {
         {"CODE", "code"},
         {"BY", "by"},
         {"RESOLVED", "resolved"},
@@ -199,6 +200,9 @@ ExitCode show_usage_refusals(Api& api) {
         api.call("GET", usage_path_of(line) + ":refusals" + query_text(parameters));
     if (api.prints_curl()) return api.print_curl(call);
     const JsonValue found = TRY(api.understand(api.ask(call), {"causes", "complete"}));
+    const auto names_limit = [](const JsonValue& cause) { return cause.find("exceeded"); };
+    if (std::ranges::any_of(items_at(found, "causes"), names_limit))
+        columns.push_back({"LIMIT", "exceeded"});
     if (!found.find("complete")->truth)
         api.fail("warning: there are too many keys to find every cause", ExitCode::success);
     return show_usage_answer(api, found, items_at(found, "causes"), columns);

@@ -10,12 +10,31 @@
 #include <charconv>
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
 
 namespace {
+
+std::span<const JsonValue> meters_of_statement(const JsonValue& statement) {
+    const JsonValue* const meters = statement.find("meters");
+    return meters ? std::span(meters->items) : std::span<const JsonValue>();
+}
+
+std::string statement_meters_text(const JsonValue& statement) {
+    std::string text;
+    for (const JsonValue& meter : meters_of_statement(statement)) {
+        const JsonValue name = json_text(meter.name);
+        text += (text.empty() ? "" : " ") + cell_text(&name) + "=" + cell_text(meter.find("cost"));
+        for (const std::string part : {"overage", "adjustments"})
+            if (const JsonValue* units = meter.find(part); units && units->text != "0")
+                text += " (" + part + " " + cell_text(units) + ")";
+    }
+    return text.empty() ? "-" : text;
+}
 
 constexpr Column statement_columns[] = {
     {"OWNER", "owner"},
@@ -29,9 +48,27 @@ constexpr Column statement_columns[] = {
     {"NAME", "name"},
 };
 
+// The columns that CSV has for each meter. A statement lacks the last three for `cost` too.
+struct LineSum {
+    const char* column;
+    const char* member;
+    bool is_adjustment;
+};
+constexpr LineSum line_sums[] = {
+    {"cost", "cost", false},
+    {"fromPlan", "fromPlan", false},
+    {"fromCredits", "fromCredits", false},
+    {"overage", "overage", false},
+    {"adjustments", "cost", true},
+    {"adjustmentsFromPlan", "fromPlan", true},
+    {"adjustmentsFromCredits", "fromCredits", true},
+    {"adjustmentsOverage", "overage", true},
+};
+
 struct ReceivedStatements {
     HeldRows rows{};
     std::uint64_t unfinished = 0, with_gaps = 0;
+    std::set<std::string> meters{};
     JsonValue rest{};  // the list without its items
 
     bool add(std::string_view text) {
@@ -46,6 +83,7 @@ struct ReceivedStatements {
             return false;
         if (!item->find("final")->truth) ++unfinished;
         if (!item->find("gaps")->items.empty()) ++with_gaps;
+        for (const JsonValue& meter : meters_of_statement(*item)) meters.insert(meter.name);
         return rows.add(text);
     }
 };
@@ -80,14 +118,17 @@ bool warn_about_statements(const Api& api, const ReceivedStatements& received) {
     return received.unfinished > 0 || received.with_gaps > 0;
 }
 
-// Null if the statement has no split.
-JsonValue adjustments_in_lines(const JsonValue& statement, std::string_view member) {
-    const JsonValue* const lines = statement.find("lines");
-    if (!lines || lines->kind != JsonKind::array) return {};
+// Without a meter, those of `lines`: null if the statement has no split.
+JsonValue sum_of_lines(const JsonValue& statement, const std::string& meter,
+                       const LineSum& wanted) {
+    const JsonValue* const lines = statement.find(meter.empty() ? "lines" : "meterLines");
+    if (!lines || lines->kind != JsonKind::array)
+        return meter.empty() ? JsonValue{} : json_number("0");
     std::uint64_t sum = 0;  // unsigned, so that a damaged answer can't overflow it
     for (const JsonValue& line : lines->items) {
-        const JsonValue* const number = line.find(member);
-        if (!number || !true_at(line, "adjustment")) continue;
+        if (text_at(line, "meter") != meter) continue;
+        const JsonValue* const number = line.find(wanted.member);
+        if (!number || true_at(line, "adjustment") != wanted.is_adjustment) continue;
         const std::string& text = number->text;
         std::int64_t units = 0;
         if (std::from_chars(text.data(), text.data() + text.size(), units).ec != std::errc{})
@@ -97,7 +138,8 @@ JsonValue adjustments_in_lines(const JsonValue& statement, std::string_view memb
     return json_number(std::to_string(static_cast<std::int64_t>(sum)));
 }
 
-JsonValue flat_statement(const JsonValue& statement, const std::vector<JsonValue>& environments) {
+JsonValue flat_statement(const JsonValue& statement, const std::vector<JsonValue>& environments,
+                         const std::set<std::string>& meters) {
     const auto units = [&](std::string_view member, const std::string& environment) {
         const JsonValue* const all = statement.find(member);
         const JsonValue* const one = all ? all->find(environment) : nullptr;
@@ -106,9 +148,12 @@ JsonValue flat_statement(const JsonValue& statement, const std::vector<JsonValue
     JsonValue flat = json_object();
     for (const JsonValue& member : statement.items)
         if (member.kind != JsonKind::array) flat.items.push_back(member);
-    add_member(flat, "adjustmentsFromPlan", adjustments_in_lines(statement, "fromPlan"));
-    add_member(flat, "adjustmentsFromCredits", adjustments_in_lines(statement, "fromCredits"));
-    add_member(flat, "adjustmentsOverage", adjustments_in_lines(statement, "overage"));
+    for (const LineSum& sum : std::span(line_sums).last(3))
+        add_member(flat, sum.column, sum_of_lines(statement, "", sum));
+    for (const std::string& meter : meters)
+        for (const LineSum& sum : line_sums)
+            add_member(flat, "meters." + meter + "." + sum.column,
+                       sum_of_lines(statement, meter, sum));
     add_member(flat, "gaps", json_number(items_at(statement, "gaps").size()));
     for (const JsonValue& name : environments) {
         add_member(flat, "cost." + name.text, units("environments", name.text));
@@ -119,8 +164,12 @@ JsonValue flat_statement(const JsonValue& statement, const std::vector<JsonValue
 
 bool print_statement_rows(const Api& api, ReceivedStatements& received) {
     const bool for_excel = api.line().has("excel");
-    if (!for_excel && api.line().value("output") != "csv")
-        return received.rows.print(api.list_format(), statement_columns);
+    if (!for_excel && api.line().value("output") != "csv") {
+        std::vector<Column> columns(std::begin(statement_columns), std::end(statement_columns));
+        if (!received.meters.empty())
+            columns.push_back({"METERS", "meters", statement_meters_text});
+        return received.rows.print(api.list_format(), columns);
+    }
     std::vector<std::string> members{"id",   "customer", "owner",    "name",        "plan",
                                      "from", "until",    "timeZone", "included",    "allowed",
                                      "cost", "credits",  "refunded", "adjustments", "excess",
@@ -131,9 +180,14 @@ bool print_statement_rows(const Api& api, ReceivedStatements& received) {
     members.insert(members.end(),
                    {"fromPlan", "fromCredits", "overage", "status", "adjustmentsFromPlan",
                     "adjustmentsFromCredits", "adjustmentsOverage"});
+    for (const JsonValue& name : items_at(received.rest, "meters"))
+        received.meters.insert(name.text);
+    for (const std::string& meter : received.meters)
+        for (const LineSum& sum : line_sums)
+            members.push_back("meters." + meter + "." + sum.column);
     return received.rows.print_csv(
         members, {"owner", "name", "plan"}, for_excel ? CsvFor::excel : CsvFor::programs,
-        [&](const JsonValue& row) { return flat_statement(row, environments); });
+        [&](const JsonValue& row) { return flat_statement(row, environments, received.meters); });
 }
 
 ExitCode print_statements_of(Api& api, const std::string& path) {

@@ -7,6 +7,7 @@ import { exampleOrigin } from '../parts/curl';
 import { TextField } from '../parts/fields';
 import { Trouble } from '../parts/trouble';
 import { Status } from '../parts/words';
+import { metersOf } from '../plans/named_limits';
 import { address } from '../routes';
 import { Verdict } from '../screens/explanation';
 import { words } from '../screens/limit_form';
@@ -15,7 +16,7 @@ import { text } from '../text';
 import { fill } from '../text/formats';
 import { findToken, type Found } from '../token_search';
 
-const blank = { token: '', scopes: '', origin: '', ip: '' };
+const blank = { token: '', scopes: '', meters: '', origin: '', ip: '' };
 
 interface Properties {
   slug: string;
@@ -65,6 +66,7 @@ export function TryToken({ slug, environment }: Properties): ReactElement {
     environment,
     secret: found?.secretVersion,
     scopes: words(form.scopes).join(),
+    meters: words(form.meters).join(),
     origin: origin && (form.origin.trim() || origin),
     ip: ip && (form.ip.trim() || ip),
   });
@@ -82,6 +84,9 @@ export function TryToken({ slug, environment }: Properties): ReactElement {
           required
         />
         {explains && <TextField {...field} name="scopes" label={text.whyScopes} optional />}
+        {explains && metersOf(slug).length > 0 && (
+          <TextField {...field} name="meters" label={text.metersTitle} optional />
+        )}
         {explains && origin && (
           <TextField {...field} name="origin" label={text.whyOrigin} placeholder={origin} />
         )}

@@ -4,9 +4,10 @@ import type { ReactElement } from 'react';
 import { query } from '../api';
 import { Icon, Opener } from '../parts/icons';
 import { Trouble } from '../parts/trouble';
+import { isSpent } from '../portal/named_meters';
 import { useReading, type Reading } from '../reading';
 import type { RefusalCause, RefusalCauses } from '../schema';
-import { quotaOf, shareOf } from '../screens/quota';
+import { namedQuotasOf, quotaOf, shareOf } from '../screens/quota';
 import { may } from '../session';
 import { text } from '../text';
 import { relative } from '../text/formats';
@@ -35,20 +36,26 @@ function blocksOf(account: Key): RefusalCause[] {
   if (quota && share && quota.remaining <= 0) {
     blocks.push({ ...block, code: 'quota_exceeded', quota: { ...quota, ...share } });
   }
+  for (const [exceeded, one] of namedQuotasOf(account)) {
+    const { limit, window, used = 0, remaining = 0, resetsAt = null } = one;
+    const named = { limit, window, used, remaining, resetsAt, total: used + remaining };
+    if (isSpent(one)) blocks.push({ ...block, code: 'quota_exceeded', exceeded, quota: named });
+  }
   return blocks;
 }
 
 function withBlocks(causes: RefusalCause[], account?: Key | null): RefusalCause[] {
+  const open = causes.filter((one) => one.by === 'account' && !one.resolved);
   const blocks = (account ? blocksOf(account) : []).map(
     (block) =>
-      causes.find((one) => one.code === block.code && one.by === 'account' && !one.resolved) ??
-      block,
+      open.find((one) => one.code === block.code && one.exceeded === block.exceeded) ?? block,
   );
   return [...new Set([...blocks, ...causes])];
 }
 
-function remediesOf({ code, by, resolved }: RefusalCause): [Remedy['kind'], string][] {
+function remediesOf({ code, by, resolved, exceeded }: RefusalCause): [Remedy['kind'], string][] {
   if (resolved || (by !== 'key' && by !== 'account')) return [];
+  if (exceeded) return [['edit', text.causeRaise]];
   if (code === 'quota_exceeded') {
     return [
       ['quota', text.causeRaise],
@@ -73,7 +80,11 @@ export function Causes({ reading, account, onRemedy }: Properties): ReactElement
   const { body, problem, again } = reading;
   const causes = body ? withBlocks(body.causes, account) : [];
   const banners = causes.map((cause, index) => (
-    <Cause key={`${cause.code} ${cause.keyId}`} {...{ cause, onRemedy }} isFirst={index === 0} />
+    <Cause
+      key={`${cause.code} ${cause.keyId} ${cause.exceeded}`}
+      {...{ cause, onRemedy }}
+      isFirst={index === 0}
+    />
   ));
   return (
     <section className="causes" aria-label={text.causeTitle} aria-busy={!body && !problem}>
@@ -111,7 +122,7 @@ interface CauseProperties extends Pick<Properties, 'onRemedy'> {
 
 function Cause({ cause, isFirst, onRemedy }: CauseProperties): ReactElement {
   const { code, by, count, total, resolved, effectiveAt } = cause;
-  const id = (by === 'account' && cause.account) || cause.keyId;
+  const id = ((by === 'account' || cause.exceeded) && cause.account) || cause.keyId;
   const tone = resolved ? 'good' : 'bad';
   return (
     <div className={isFirst ? `banner ${tone}` : 'banner'}>

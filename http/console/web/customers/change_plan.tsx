@@ -32,7 +32,7 @@ export function ChangePlan({ item, onClose }: Properties): ReactElement {
   const { form, field, writing } = useForm({
     plan: item.plan ?? '',
     billingAnchor: item.billingAnchor ?? '',
-    dropsOwn: true,
+    dropsOwn: !item.namedLimits,
     // A customer without a plan or quota has had theirs on the keys. Else these are deliberate.
     dropsKeys: !item.plan && !quotaOf(item),
     when: 'now',
@@ -44,11 +44,14 @@ export function ChangePlan({ item, onClose }: Properties): ReactElement {
   const canWait = !!item.customerSince && !!item.owner;
   const waits = form.when === 'later';
   const quota = item.quota || item.quotaOverride ? quotaOf(item) : null;
-  const own = (quota || item.rateLimit) && planLimits({ quota, rateLimit: item.rateLimit });
+  const { rateLimit, namedLimits } = item;
+  const plain = quota || rateLimit ? [planLimits({ quota, rateLimit })] : [];
+  const own = [...plain, ...Object.keys(namedLimits ?? {})].join(', ');
   const send = async (): Promise<void> => {
     const reason = form.reason.trim() || undefined;
     const atOnce = {
       ...(plan && form.dropsOwn && { quota: null, rateLimit: null }),
+      ...(plan && form.dropsOwn && namedLimits && { namedLimits: null }),
       ...(canWait && { nextPlan: null }),
       plan: form.plan || null,
       billingAnchor: form.billingAnchor || null,

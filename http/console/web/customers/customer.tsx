@@ -27,6 +27,7 @@ import { EditCustomer } from './customer_form';
 import { CustomerKeys } from './customer_keys';
 import { CustomerHead, type Action } from './head';
 import { health, keysPath } from './keys_of';
+import { CustomerMeters } from './meters';
 import { customerName } from './record';
 import { RemedyDialog, type Remedy } from './remedy';
 import { StackedUsage } from './stacked_usage';
@@ -111,6 +112,7 @@ export function Customer({ id, workspace, then }: Properties): ReactElement {
             />
             {/* An erasure changes the names in all of these. */}
             <div className="sections" key={name}>
+              <CustomerMeters item={item} />
               {!pastMoment() && <StackedUsage workspace={slug} subject={subject} />}
               {!pastMoment() && item.customerSince && owner && (
                 <CustomerStatements {...{ owner, workspace }} />

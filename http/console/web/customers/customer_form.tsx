@@ -7,9 +7,12 @@ import { useForm, type Field } from '../form';
 import { Ask, Reason } from '../parts/ask';
 import { TextField } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
+import { usePlanOf } from '../plans/known_plans';
+import { changedNamedLimits, NamedLimitFields, rowsOf } from '../plans/named_limits';
 import type { Customer } from '../schema';
 import { LimitFields } from '../screens/limit_fields';
 import { changedLimits, customerLimitsOf } from '../screens/limit_form';
+import { changesOf } from '../screens/metadata_patch';
 import { hasOwnToken } from '../search';
 import { announce } from '../store';
 import { text } from '../text';
@@ -19,12 +22,22 @@ import { customerName, customerPath, customersFormat, settingsPath } from './rec
 function formOf(of: Partial<Key>) {
   const expires = of.expiresAt ? dayOf(of.expiresAt) : '';
   const names = { owner: of.owner ?? '', name: of.name ?? '' };
-  return { ...customerLimitsOf(of), ...names, expires, reason: '' };
+  const inForce = of.limits?.namedLimits;
+  const caps: Record<string, string> = {};
+  for (const { meter, overage } of Object.values(inForce ?? {})) if (overage) caps[meter] = '';
+  for (const [meter, cap] of Object.entries(of.overageCaps ?? {})) caps[meter] = String(cap);
+  const named = rowsOf(of.namedLimits, inForce);
+  return { ...customerLimitsOf(of), ...names, named, caps, expires, reason: '' };
 }
 type Form = ReturnType<typeof formOf>;
 
+const capsIn = ({ caps }: Form): object =>
+  Object.fromEntries(Object.entries(caps).map(([meter, cap]) => [meter, cap ? Number(cap) : null]));
+
 function bodyOf(form: Form, old: Form): Record<string, unknown> {
   const body = changedLimits(form, old);
+  body.namedLimits = changedNamedLimits(form.named, old.named);
+  body.overageCaps = changesOf(capsIn(old), capsIn(form));
   if (form.name !== old.name) body.name = form.name.trim() || null;
   if (form.expires !== old.expires) {
     body.expiresAt = form.expires ? lastMomentOf(form.expires) : null;
@@ -100,6 +113,7 @@ export function EditCustomer(of: { item: Key; onClose: () => void }): ReactEleme
   const { onClose } = of;
   const { form, field, writing } = useForm(formOf(item));
   const { closedAt, revision } = item;
+  const plan = usePlanOf(item.workspace, form.plan);
   const name = customerName(item);
   const send = async (): Promise<void> => {
     const body = bodyOf(form, formOf(item));
@@ -119,7 +133,17 @@ export function EditCustomer(of: { item: Key; onClose: () => void }): ReactEleme
       {closedAt && <p>{text.customerReopenHelp}</p>}
       <div className="fields">
         <Terms {...field} workspace={item.workspace} />
+        {Object.keys(form.caps).map((meter) => (
+          <TextField
+            {...{ key: meter, name: meter, form: form.caps }}
+            change={(part) => field.change({ caps: { ...form.caps, [meter]: part[meter] ?? '' } })}
+            type="number"
+            min={0}
+            label={`${text.meterCap}: ${meter}`}
+          />
+        ))}
       </div>
+      <NamedLimitFields {...field} workspace={item.workspace} inherited={plan?.namedLimits} />
       <Reason {...field} />
     </Ask>
   );

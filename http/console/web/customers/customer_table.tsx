@@ -7,7 +7,7 @@ import type { Column } from '../parts/table';
 import { Status, When } from '../parts/words';
 import { address } from '../routes';
 import type { Plan } from '../schema';
-import { quotaOf, shareOf } from '../screens/quota';
+import { namedQuotasOf, quotaOf, shareOf } from '../screens/quota';
 import { SharedBy } from '../screens/shared_account';
 import { text } from '../text';
 import { number } from '../text/formats';
@@ -25,11 +25,16 @@ function Name({ of }: { of: Key }): ReactElement {
   );
 }
 
+// Without `quota`, it shows the fullest of the named ones.
 export function Used({ of }: { of: Key }): ReactElement {
-  const share = shareOf(of);
+  const [fullest] = namedQuotasOf(of)
+    .map(([name, { used = 0, limit }]) => ({ name, used, total: limit }))
+    .sort((a, b) => b.used * a.total - a.used * b.total);
+  const share = shareOf(of) ?? fullest;
   if (!share) return <span className="muted">{text.customerNoQuota}</span>;
   return (
     <>
+      {share === fullest && `${fullest.name}: `}
       {text.keyUsed(number(share.used), number(share.total))}
       <Meter used={share.used} limit={share.total} label={text.keyQuotaLeft} />
     </>

@@ -2,11 +2,12 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import { shortId } from '../names';
+import { meterWords } from '../plans/known_plans';
 import { address } from '../routes';
 import type { RefusalCause } from '../schema';
 import { rateLimitText } from '../screens/quota';
 import { text } from '../text';
-import { clock, date, fill, number } from '../text/formats';
+import { capital, clock, date, fill, number } from '../text/formats';
 
 function day(time: string): string {
   const local = new Date(time);
@@ -79,7 +80,8 @@ function partsOf(cause: RefusalCause): Record<string, ReactNode> {
 }
 
 export function Sentence({ of }: { of: RefusalCause }): ReactElement {
-  let lead = text.causeBlocked;
+  // A named quota stops only the checks that count on its meter.
+  let lead = of.exceeded ? `${capital(text.keyOutcomes.quota_exceeded)}.` : text.causeBlocked;
   if (of.count > 0) {
     lead = of.resolved
       ? text.causeUntil(of.count, moment(of.lastAt))
@@ -88,6 +90,8 @@ export function Sentence({ of }: { of: RefusalCause }): ReactElement {
   return (
     <>
       <strong>{lead}</strong> {fill(templateOf(of), partsOf(of))}
+      {of.exceeded && ` ${text.namedSize}: ${of.exceeded}.`}
+      {of.by === 'plan' && !of.resolved && ` ${meterWords.withheld}.`}
       {of.keys > 1 && of.by !== 'account' && ` ${text.causeOtherKeys(of.keys - 1)}`}
     </>
   );

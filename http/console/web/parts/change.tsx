@@ -120,6 +120,29 @@ function uses(rows: Fields[]): string {
   return parts.join(', ');
 }
 
+// Customers' rows repeat the units of their keys' rows, so only one kind counts.
+function metersIn(rows: Fields[]): string[] {
+  const ofKeys = rows.filter((row) => !row.billed);
+  const sums = new Map<string, number>();
+  for (const row of ofKeys.length ? ofKeys : rows) {
+    for (const { meter, units } of (row.meters ?? []) as { meter: string; units: number }[]) {
+      if (units) sums.set(meter, (sums.get(meter) ?? 0) + units);
+    }
+  }
+  const limits = rows.flatMap(({ exceeded }) => (exceeded ? `${text.namedSize}: ${exceeded}` : []));
+  return [...[...sums].map(([meter, units]) => `${meter}: ${number(units)}`), ...new Set(limits)];
+}
+
+function usesAndMeters(rows: Fields[]): string {
+  const meters = metersIn(rows);
+  const hasCost = (row: Fields): boolean =>
+    !!(row.count || row.cost || row.refunded) || Object.values(row.billed ?? {}).some(Number);
+  const isOfMeters = rows.some((row) => row.meters || row.balances) && !rows.some(hasCost);
+  return (isOfMeters ? meters : [uses(rows), ...meters]).join(' · ') || text.meterSettled;
+}
+
+const named = (name: unknown): string => (name ? ` (${String(name)})` : '');
+
 function webhookSet({ data, seq }: LedgerEvent): string {
   if (data.removed) return text.webhookRemoved;
   const saved = data.url ? `${text.webhookSaved}: ${String(data.url)}` : text.webhookSaved;
@@ -178,11 +201,12 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
     case 'KeyRevoked':
     case 'KeySuspended':
       return <strong className="error">{text.eventTypes[type]}</strong>;
-    case 'KeyCredited':
-      if (Number(data.units) < 0) return `${text.changeWithdrawn}: ${number(-Number(data.units))}`;
-      return `${text.changeCredited}: ${number(Number(data.units))}`;
+    case 'KeyCredited': {
+      const what = Number(data.units) < 0 ? text.changeWithdrawn : text.changeCredited;
+      return `${what}: ${number(Math.abs(Number(data.units)))}${named(data.meter)}`;
+    }
     case 'KeysUsed':
-      return uses(Array.isArray(data.rows) ? data.rows.filter(isRecord) : []);
+      return usesAndMeters(Array.isArray(data.rows) ? data.rows.filter(isRecord) : []);
     case 'EdgeGroupSet':
     case 'EdgeStarted':
     case 'EdgeStopped':
@@ -198,7 +222,7 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
     case 'WebhookSet':
       return webhookSet(event);
     case 'NoticeRaised':
-      return noticeRaised(data);
+      return noticeRaised(data) + named(data.limitName) + named(data.overage && text.namedOverage);
     case 'DeliveriesStated':
       if (data.gone) return `${text.webhookStates.gone} (410)`;
       return deliveries(data);

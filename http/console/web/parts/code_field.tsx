@@ -6,11 +6,13 @@ interface Properties {
   label: string;
   help: string;
   error?: string;
+  rows?: number;
   value: string;
   onChange: (value: string) => void;
 }
 
-export function CodeField({ label, help, error, value, onChange }: Properties): ReactElement {
+export function CodeField(of: Properties): ReactElement {
+  const { label, help, error, rows = 9, value, onChange } = of;
   const id = useId();
   return (
     <div className="field">
@@ -18,7 +20,7 @@ export function CodeField({ label, help, error, value, onChange }: Properties): 
       <textarea
         id={id}
         className="mono"
-        rows={9}
+        rows={rows}
         autoComplete="off"
         autoCapitalize="off"
         spellCheck={false}

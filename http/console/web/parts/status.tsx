@@ -43,7 +43,11 @@ function statusBadge(key: Key): Badge {
 }
 
 export function causeOf({ health }: Key): string | undefined {
-  if (health?.state.startsWith('account_quota')) return text.healthOfAccount;
+  if (health?.state.startsWith('quota')) return health.quota?.limitName;
+  if (health?.state.startsWith('account_quota')) {
+    const name = health.account?.quota?.limitName;
+    return name ? `${text.healthOfAccount}: ${name}` : text.healthOfAccount;
+  }
   const outcome = health?.state === 'refused' && text.keyOutcomes[health.refusal?.code ?? ''];
   return outcome ? capital(outcome) : undefined;
 }

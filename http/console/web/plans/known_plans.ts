@@ -1,9 +1,13 @@
 // The plans of a workspace, for the screens that name or offer them.
 
+import { limitText, overageText } from '../portal/named_meters';
+import * as en from '../portal/text/en';
+import * as es from '../portal/text/es';
 import { useReading, type Reading } from '../reading';
 import type { Plan, Quota } from '../schema';
 import { quotaLimit, rateLimitText, weekdays } from '../screens/quota';
 import { text } from '../text';
+import { t } from '../text/language';
 import type { Page } from '../types';
 import { systemWorkspace } from '../workspaces';
 
@@ -32,7 +36,15 @@ function billedOn(date: string, quota: Quota): Quota {
   return { ...quota, anchor: anchors[quota.window ?? ''] };
 }
 
-type Terms = Pick<Plan, 'quota' | 'rateLimit' | 'keyRateLimit'>;
+type Terms = Pick<Plan, 'quota' | 'rateLimit' | 'keyRateLimit' | 'namedLimits'>;
+
+export const meterWords = t(en.quota, es.quota);
+
+export const namedTexts = ({ namedLimits }: Terms): string[] =>
+  Object.entries(namedLimits ?? {}).map(([name, one]) => {
+    const extra = one.overage && ` · ${meterWords.extra}: ${overageText(one.overage, meterWords)}`;
+    return `${name} (${one.meter}): ${limitText(one, meterWords)}${extra || ''}`;
+  });
 
 export function planLimits(plan: Terms, billingDate = ''): string {
   const { quota, rateLimit, keyRateLimit } = plan;
@@ -40,6 +52,7 @@ export function planLimits(plan: Terms, billingDate = ''): string {
     quota && quotaLimit(billedOn(billingDate, quota)),
     rateLimit && rateLimitText(rateLimit),
     keyRateLimit && text.planPerKey(rateLimitText(keyRateLimit)),
-  ];
-  return limits.filter(Boolean).join(', ') || text.newKeyNoLimit;
+    ...namedTexts(plan),
+  ].filter(Boolean);
+  return limits.slice(0, 5).join(', ') + (limits[5] ? ', …' : '') || text.newKeyNoLimit;
 }

@@ -4,15 +4,17 @@ import type { ReactElement } from 'react';
 import { customersFormat } from '../customers/record';
 import { useForm } from '../form';
 import { Ask, Reason } from '../parts/ask';
-import { TextField } from '../parts/fields';
+import { TextField, Tick } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { useWriting } from '../reading';
 import type { Plan } from '../schema';
 import { LimitFields } from '../screens/limit_fields';
-import { changedLimits, limitsOf } from '../screens/limit_form';
+import { changedLimits, limitsOf, words } from '../screens/limit_form';
+import { changesOf } from '../screens/metadata_patch';
 import { announce } from '../store';
 import { text } from '../text';
 import { list } from '../text/formats';
+import { changedNamedLimits, metersFormat, NamedLimitFields, rowsOf } from './named_limits';
 
 function slugOf(name: string): string {
   const plain = name.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().slice(0, 64);
@@ -39,11 +41,19 @@ export function PlanDialog({ workspace, plan, onClose }: Properties): ReactEleme
   const old = limitsOf(plan ?? {});
   const overdraft = plan ? old.overdraft : '1%';
   const first = { ...old, overdraft, name: plan?.name ?? '', slug: '', reason: '' };
-  const { form, field, writing } = useForm(first);
+  const named = rowsOf(plan?.namedLimits);
+  const scoped = { capsScopes: !!plan?.scopes, scopes: plan?.scopes?.join(', ') ?? '' };
+  const { form, field, writing } = useForm({ ...first, ...scoped, named });
   const name = form.name.trim();
   const send = async (): Promise<void> => {
     const path = `workspaces/${workspace}/plans`;
-    const body = { name, ...changedLimits(form, old), reason: form.reason.trim() || undefined };
+    const body = {
+      name,
+      ...changedLimits(form, old),
+      namedLimits: changedNamedLimits(form.named, named),
+      scopes: changesOf(plan?.scopes, form.capsScopes ? words(form.scopes) : undefined),
+      reason: form.reason.trim() || undefined,
+    };
     const slug = plan?.slug ?? (form.slug.trim() || slugOf(name));
     const answer = plan
       ? await writing.write(`${path}/${slug}`, { method: 'PATCH', body, revision: plan.revision })
@@ -74,6 +84,12 @@ export function PlanDialog({ workspace, plan, onClose }: Properties): ReactEleme
         )}
         <LimitFields {...field} workspace={workspace} kind="plan" />
       </div>
+      <NamedLimitFields {...field} workspace={workspace} />
+      <Tick {...field} name="capsScopes" label={text.planCapsScopes} />
+      {form.capsScopes && (
+        <TextField {...field} name="scopes" label={text.keysScopes} maxLength={20000} />
+      )}
+      {form.capsScopes && !form.named.length && <FormatNote needs={metersFormat} />}
       {(form.keyRate || (form.quota && parseInt(form.overdraft) > 0)) && (
         <FormatNote needs={customersFormat} />
       )}

@@ -12,7 +12,7 @@ import { quotaLimit, rateLimitText } from '../screens/quota';
 import { may } from '../session';
 import { text } from '../text';
 import { number } from '../text/formats';
-import { usePlans } from './known_plans';
+import { namedTexts, usePlans } from './known_plans';
 import { DeletePlan, PlanDialog } from './plan_dialogs';
 
 interface Open {
@@ -48,12 +48,13 @@ export function Plans({ workspace }: WorkspaceProperties): ReactElement {
           caption={text.screens.plans}
           items={body && body.items}
           keyOf={({ slug }) => slug}
+          below={(plan) => (plan.namedLimits || plan.scopes) && <Terms of={plan} />}
           columns={[
             [text.keysName, 'wide', ({ name }) => name],
             [text.keyId, 'wide muted', ({ slug }) => <code>{slug}</code>],
-            [text.keyQuota, 'named', ({ quota }) => quotaLimit(quota)],
+            [text.keyQuota, 'named', (plan) => cell(plan, plan.quota, quotaLimit)],
             [text.overdraft, 'named', ({ quota }) => number(quota?.overdraft ?? 0)],
-            [text.keyRateLimit, 'named', ({ rateLimit }) => rateLimitText(rateLimit)],
+            [text.keyRateLimit, 'named', (plan) => cell(plan, plan.rateLimit, rateLimitText)],
             body?.items.some((plan) => plan.keyRateLimit)
               ? [text.planKeyRate, 'named', ({ keyRateLimit: of }) => of && rateLimitText(of)]
               : undefined,
@@ -85,6 +86,22 @@ function buttons(onOpen: (open: Open) => void): Column<Plan> {
       </>
     ),
   ];
+}
+
+// "No limit" would be untrue above named limits.
+function cell<Limit>(plan: Plan, limit: Limit, textOf: (limit: Limit) => string): string {
+  return limit || !plan.namedLimits ? textOf(limit) : '–';
+}
+
+function Terms({ of }: { of: Plan }): ReactElement {
+  return (
+    <ul className="statement muted">
+      {namedTexts(of).map((one) => (
+        <li key={one}>{one}</li>
+      ))}
+      {of.scopes && <li>{`${text.keysScopes}: ${of.scopes.join(', ') || '–'}`}</li>}
+    </ul>
+  );
 }
 
 function Users({ of: { slug, usedBy } }: { of: Plan }): ReactElement {

@@ -5,9 +5,9 @@ import { Facts } from '../parts/facts';
 import { Icon } from '../parts/icons';
 import { TableLayout, type Column } from '../parts/table_layout';
 import { Hint, When } from '../parts/when';
-import { limitedScopes } from '../scopes';
+import { limitedScopes, withheldFrom } from '../scopes';
 import type { Key, KeyAndToken } from '../types';
-import { Deadline } from './meter';
+import { Deadline, type Cap } from './meter';
 import { overlapEnd } from './overlap';
 import { QuotaFacts } from './quota';
 import { isFree, type Session } from './session';
@@ -16,6 +16,7 @@ import { UsageChart } from './usage';
 
 export type Doing =
   | { what: 'create' }
+  | { what: 'cap'; of: Cap }
   | { what: 'renew' | 'retire' | 'origins' | 'revoke'; item: Key }
   | { what: 'reveal'; made: KeyAndToken; grace?: string };
 
@@ -186,9 +187,12 @@ function Expiry({ of }: { of: Key }): ReactElement | null {
   );
 }
 
-function scopesOf({ scopes, resource }: Key, { resources, fullAccess, emptyScopes }: Session) {
-  const limit = resource ? resources?.find((one) => one?.kind === resource.kind) : null;
-  return limitedScopes(scopes, fullAccess || !!emptyScopes, limit?.scopes);
+const resourceLimit = ({ resource }: Key, { resources }: Session): string[] | undefined =>
+  resources?.find((one) => one && one.kind === resource?.kind)?.scopes;
+
+function scopesOf(key: Key, session: Session) {
+  const emptyIsAll = session.fullAccess || !!session.emptyScopes;
+  return limitedScopes(key.scopes, emptyIsAll, key.limitedTo ?? resourceLimit(key, session));
 }
 
 function Scopes({ of, emptyIsAll }: { of: string[]; emptyIsAll: boolean }): ReactElement {
@@ -204,6 +208,7 @@ function Scopes({ of, emptyIsAll }: { of: string[]; emptyIsAll: boolean }): Reac
 
 function Details({ of, session }: { of: Key; session: Session }): ReactElement {
   const held = scopesOf(of, session).of;
+  const withheld = withheldFrom(of, resourceLimit(of, session));
   const about = (scope: string): string =>
     session.scopes.find((one) => one.name === scope)?.description ?? '';
   return (
@@ -215,6 +220,7 @@ function Details({ of, session }: { of: Key; session: Session }): ReactElement {
           of.rotatedAt !== null && [text.details.renewed, <When at={of.rotatedAt} />],
           [text.details.expires, <When at={of.expiresAt} />],
           of.allowedOrigins && [text.quota.origins, of.allowedOrigins.join(', ')],
+          !!withheld && [text.quota.withheld, withheld],
         ]}
       />
       {isFree(of, session) ? (

@@ -6,12 +6,14 @@ import { Cut, Icon } from '../parts/icons';
 import { useReturn } from '../reading';
 import { announce, useShared } from '../store';
 import type { Key, KeyAndToken } from '../types';
+import { CapDialog, Statements } from './billing';
 import { RenewDialog, RetireDialog, RevokeDialog } from './dialogs';
 import { findVisible } from './frame';
 import { Gone } from './gone';
 import { KeyTable, type Doing } from './key_table';
 import { Logo } from './logo';
 import { MeterCard } from './meter';
+import { NamedMeters } from './named_meters';
 import { NewKey } from './new_key';
 import { OriginsDialog } from './origins';
 import { Reveal } from './reveal';
@@ -49,7 +51,7 @@ export function Keys({ session }: { session: Session }): ReactElement {
     readAgain();
   };
   const onChanged = (said: string): void => {
-    isButtonGone.current = doing?.what !== 'origins';
+    isButtonGone.current = doing?.what !== 'origins' && doing?.what !== 'cap';
     announce(said);
     close();
     readAgain();
@@ -70,6 +72,7 @@ export function Keys({ session }: { session: Session }): ReactElement {
       )}
       {doing?.what === 'retire' && <RetireDialog item={doing.item} {...change} />}
       {doing?.what === 'origins' && <OriginsDialog item={doing.item} {...change} />}
+      {doing?.what === 'cap' && <CapDialog {...doing.of} {...change} />}
       {doing?.what === 'revoke' && <RevokeDialog item={doing.item} {...change} />}
       {doing?.what === 'reveal' && <Reveal {...doing} rights={session.rights} onDone={close} />}
     </>
@@ -92,6 +95,7 @@ function List({ session, keys, start, heading }: ListProperties): ReactElement {
   const isEmpty = isWhole === true && standing.length === 0;
   const mayCreate = session.rights.includes('create');
   const mayRenew = session.rights.includes('rotate');
+  const isReadOnly = !session.rights.length && !session.customer?.caps;
 
   // Behind many revoked keys there can be others.
   useEffect(() => {
@@ -118,8 +122,8 @@ function List({ session, keys, start, heading }: ListProperties): ReactElement {
         {!isEmpty && create}
       </header>
       <p className="muted">{text.labels.intro}</p>
-      {session.rights.length === 0 && <p className="muted">{text.list.readOnly}</p>}
-      <Meters session={session} keys={standing.length} />
+      {isReadOnly && <p className="muted">{text.list.readOnly}</p>}
+      <Meters {...{ session, start }} keys={standing.length} />
       <Trouble problem={problem} again={keys.again} />
       {mayRenew && <Old keys={standing} />}
       {isEmpty && (
@@ -158,9 +162,22 @@ function List({ session, keys, start, heading }: ListProperties): ReactElement {
   );
 }
 
-function Meters({ session, keys }: { session: Session; keys: number }): ReactElement | null {
-  const { meters = [], metersTotal = 0 } = session;
+type MeterProperties = Pick<ListProperties, 'session' | 'start'> & { keys: number };
+
+function Meters({ session, keys, start }: MeterProperties): ReactElement | null {
+  const { meters = [], metersTotal = 0, customer } = session;
   if (metersTotal === 0) return null;
+  const capButton = (meter: string): ReactElement | null => {
+    const of = customer?.caps?.find((one) => one.meter === meter);
+    if (!of) return null;
+    return (
+      <p>
+        <button type="button" onClick={() => start({ what: 'cap', of })}>
+          {text.billing.cap}…
+        </button>
+      </p>
+    );
+  };
   return (
     <>
       <section className="allowances" aria-label={text.quota.usage}>
@@ -170,13 +187,17 @@ function Meters({ session, keys }: { session: Session; keys: number }): ReactEle
             of={one}
             words={text.quota}
             namesKeys={one.keys < keys}
-            customer={at === 0 ? session.customer : null}
+            customer={at === 0 ? customer : null}
           />
         ))}
       </section>
       {metersTotal > meters.length && (
         <p className="muted small beneath">{text.quota.some(meters.length, metersTotal)}</p>
       )}
+      <div className="allowances">
+        <NamedMeters of={customer ?? {}} words={text.quota} below={capButton} />
+      </div>
+      {customer?.statements && <Statements />}
     </>
   );
 }

@@ -2,6 +2,7 @@
 // so it gets its texts from the caller.
 
 import type { ReactElement } from 'react';
+import type { Anchor, LimitsInForce } from '../schema';
 import { clock, date, exact, fill, language, number } from '../text/formats';
 import type { Quota, Window } from '../types';
 import type { en } from './text/en';
@@ -16,10 +17,24 @@ export interface Meter {
   keyNames: string[];
 }
 
-const parts = ['fromPlan', 'fromCredits', 'overage'] as const;
-type Paid = Record<(typeof parts)[number], number> | null | undefined;
+const parts = ['fromPlan', 'fromCredits', 'overage', 'adjustments'] as const;
+type Split = Partial<Record<(typeof parts)[number], number>>;
+type Paid = Required<Omit<Split, 'adjustments'>> | null | undefined;
+export type Units = Split & { cost: number };
 
-export interface Customer {
+export type NamedTerms = Pick<LimitsInForce, 'namedLimits' | 'meterCredits'> & {
+  // Those of the current statement.
+  meters?: Record<string, Units>;
+};
+
+export interface Cap {
+  meter: string;
+  // The overage that the seller allows.
+  most: number | 'unlimited';
+  cap?: number;
+}
+
+export interface Customer extends NamedTerms {
   status: 'active' | 'suspended' | 'expired';
   // The plan's name.
   nextPlan: string | null;
@@ -28,9 +43,13 @@ export interface Customer {
   keyRateLimit: Window | null;
   // The units of the current billing period, if the node knows how they were paid.
   paid?: Paid;
+  // Those that the session may change.
+  caps?: Cap[];
+  statements?: boolean;
+  withheldScopes?: string[];
 }
 
-type Words = (typeof en)['quota'];
+export type Words = (typeof en)['quota'];
 
 const units: Record<string, string> = {
   ms: 'millisecond',
@@ -49,13 +68,18 @@ export function span(length: string): string {
 }
 
 // "100 per calendar month"
-export function terms(of: Window & Partial<Quota>, words: Words): string {
+export function terms(of: Window & { anchor?: Anchor }, words: Words): string {
   const window = of.window ?? '';
   const named = words.windows[of.anchor ? 'anchored' : window];
   return `${number(of.limit)} ${named ?? words.per(span(window).replace(/^1\s/, ''))}`;
 }
 
 const unbroken = (words: string): string => words.replace(/ /g, '\u00a0');
+
+export const splitOf = (units: Split | null | undefined, words: Words): string =>
+  parts
+    .flatMap((part) => (units?.[part] ? unbroken(`${number(units[part]!)} ${words[part]}`) : []))
+    .join(' · ');
 
 interface Properties {
   of: Meter;
@@ -69,9 +93,7 @@ interface Properties {
 export function MeterCard({ of, words, namesKeys, customer }: Properties): ReactElement {
   const { plan, quota, rateLimit, suspended, keys, keyNames } = of;
   const { status, nextPlan, nextPlanAt, expiresAt, keyRateLimit, paid } = customer ?? {};
-  const split = parts.flatMap((part) =>
-    paid?.[part] ? unbroken(`${number(paid[part])} ${words[part]}`) : [],
-  );
+  const split = splitOf(paid, words);
   const limits = [
     quota && terms(quota, words),
     rateLimit && words.most(terms(rateLimit, words)),
@@ -84,8 +106,8 @@ export function MeterCard({ of, words, namesKeys, customer }: Properties): React
         <h2>{plan ? words.plan(plan) : words.usage}</h2>
         <p className="muted small">{limits.filter(Boolean).join(' · ')}</p>
       </div>
-      {quota && <Gauge of={quota} {...{ words, paid }} />}
-      {split.length > 0 && <p className="muted">{`${words.period} ${split.join(' · ')}`}</p>}
+      {quota && <Gauge {...shareOf(quota, paid)} words={words} label={words.limit} />}
+      {split && <p className="muted">{`${words.period} ${split}`}</p>}
       {suspended && <p className="error">{words.suspended}</p>}
       {expiresAt && (
         <p className={hasExpired ? 'error' : undefined}>
@@ -108,7 +130,16 @@ export function MeterCard({ of, words, namesKeys, customer }: Properties): React
   );
 }
 
-function Gauge({ of, words, paid }: { of: Quota; words: Words; paid: Paid }): ReactElement {
+interface Share {
+  used: number;
+  total: number;
+  // Requests are refused.
+  spent: boolean;
+  resetsAt?: string | null;
+  credits?: number;
+}
+
+function shareOf(of: Quota, paid: Paid): Share {
   const { limit, remaining, resetsAt } = of;
   // Negative credits are a debt, which `remaining` already counts as used.
   let credits = Math.max(of.credits ?? 0, 0);
@@ -117,16 +148,20 @@ function Gauge({ of, words, paid }: { of: Quota; words: Words; paid: Paid }): Re
     credits += paid.fromCredits;
   }
   const total = limit + credits;
-  const used = total - remaining;
-  const percent = remaining > 0 ? Math.floor((100 * used) / total) : 100;
-  const tone = remaining <= 0 ? 'spent' : percent >= 80 ? 'near' : undefined;
+  return { used: total - remaining, total, spent: remaining <= 0, resetsAt, credits };
+}
+
+export function Gauge(of: Share & { words: Words; label: string }): ReactElement {
+  const { used, total, spent, resetsAt, credits = 0, words, label } = of;
+  const percent = used < total ? Math.floor((100 * used) / total) : 100;
+  const tone = spent ? 'spent' : percent >= 80 ? 'near' : undefined;
   const said = words.used(number(used), number(total));
   return (
     <>
       <div
         className="gauge"
         role="meter"
-        aria-label={words.limit}
+        aria-label={label}
         aria-valuenow={percent}
         aria-valuetext={said}
       >

@@ -67,6 +67,7 @@ export function NewKey({ session, onClose, onMade }: Properties): ReactElement {
   const { environments, workspace } = session;
   const bound = (session.resources ?? []).filter((one): one is Resource => one !== null);
   const limit = bound[entered.resource]?.scopes;
+  const withheld = session.customer?.withheldScopes?.join(', ');
   const isOpenEnded = limit && !session.scopes.length;
   const scopes = offeredWithin(isOpenEnded ? [{ name: '*' }] : session.scopes, limit);
   const form = { ...entered, scopes: withinLimit(entered.scopes, limit) };
@@ -159,6 +160,7 @@ export function NewKey({ session, onClose, onMade }: Properties): ReactElement {
           )}
         </fieldset>
       )}
+      {withheld && <p className="muted small">{`${text.quota.withheld}: ${withheld}`}</p>}
       {!faultOfOrigins(problem) && <Trouble problem={problem} change again={() => void create()} />}
       <Actions {...{ busy, onClose }} label={text.create.submit} />
     </Dialog>

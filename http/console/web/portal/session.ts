@@ -10,7 +10,7 @@ import { isFramed, tell } from './frame';
 import type { Customer, Meter } from './meter';
 import { chooseTexts, language, type Wording } from './text';
 
-export type Right = 'create' | 'rotate' | 'revoke' | 'origins';
+export type Right = 'create' | 'rotate' | 'revoke' | 'origins' | 'caps';
 
 export interface Resource {
   kind: string;

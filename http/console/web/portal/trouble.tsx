@@ -7,14 +7,16 @@ import { useShared } from '../store';
 import { isOver, session } from './session';
 import { text } from './text';
 
-function sentence({ status, rule, message }: Problem, isChange?: boolean): string {
+function sentence({ status, rule, message }: Problem, { change, unreadable }: Properties): string {
   const texts = text.problem;
   const company = session.value?.workspace.name ?? '';
-  if (!isChange && status !== 0 && status !== 429) return texts.unreadable;
+  if (!change && status !== 0 && status !== 429) return unreadable ?? texts.unreadable;
   if (rule === 'too_many_keys') return texts.tooManyKeys(session.value?.keysMax ?? 0);
   if (rule === 'owner_suspended') return `${texts.ownerSuspended} ${texts.contact(company)}`;
   if (rule === 'owner_expired') return `${texts.ownerExpired} ${texts.contact(company)}`;
-  if (rule === 'customer_required') return `${texts.noFurtherKey} ${texts.contact(company)}`;
+  if (rule === 'customer_required' || rule === 'plan_escaped') {
+    return `${texts.noFurtherKey} ${texts.contact(company)}`;
+  }
   if (rule === 'too_many_new_keys') return texts.tooManyNewKeys;
   if (rule === 'quota_not_shared') {
     const mayRenew = session.value?.rights.includes('rotate');
@@ -40,9 +42,12 @@ interface Properties {
   again: () => void;
   // A change, of which it may be unknown whether it was saved.
   change?: boolean;
+  // What to say if something other than the keys can't be read.
+  unreadable?: string;
 }
 
-export function Trouble({ problem, again, change }: Properties): ReactElement | null {
+export function Trouble(of: Properties): ReactElement | null {
+  const { problem, again, change } = of;
   const hasEnded = useShared(isOver);
   if (change && hasEnded) {
     return (
@@ -57,7 +62,7 @@ export function Trouble({ problem, again, change }: Properties): ReactElement | 
     <div ref={show} className="banner bad" role="alert">
       <Icon name="warn" />
       <p>
-        {isUnsure ? text.problem.unknown : sentence(problem, change)}
+        {isUnsure ? text.problem.unknown : sentence(problem, of)}
         {isUnsure && <span className="small">{text.problem.unknownHelp}</span>}
       </p>
       {(isUnsure || !change) && (

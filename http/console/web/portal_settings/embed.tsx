@@ -3,6 +3,7 @@
 import { useRef, useState, type ReactElement } from 'react';
 import { CopyButton } from '../parts/copy';
 import { Segments } from '../parts/segments';
+import { useHasCaps } from '../plans/named_limits';
 import { text } from '../text';
 import type { Workspace } from '../types';
 import { frameSnippet, sessionSnippets, snippetLanguages, type SnippetLanguage } from './snippets';
@@ -23,7 +24,7 @@ export function Embed({ workspace }: { workspace: Workspace }): ReactElement {
   const [language, setLanguage] = useState<SnippetLanguage>('curl');
   const [hasWidgets, setHasWidgets] = useState(false);
   const server = new URL('..', location.href).href.slice(0, -1);
-  const snippets = sessionSnippets(server, workspace, hasWidgets);
+  const snippets = sessionSnippets(server, workspace, hasWidgets, useHasCaps(workspace.slug));
   return (
     <section className="portal-embed" aria-labelledby="embed">
       <h2 id="embed">{text.portalEmbed}</h2>

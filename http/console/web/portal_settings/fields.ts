@@ -5,11 +5,12 @@ import type { PortalBrand, PortalSettings } from '../schema';
 
 // An empty text stands for the default.
 export type PortalFields = Record<
-  keyof PortalBrand | 'titleEn' | 'titleEs' | 'maxGrace' | 'origins',
+  keyof PortalBrand | 'titleEn' | 'titleEs' | 'maxGrace' | 'origins' | 'statements',
   string
 >;
 
-export function fieldsOf({ brand, texts, maxGrace, origins }: PortalSettings): PortalFields {
+export function fieldsOf(of: PortalSettings): PortalFields {
+  const { brand, texts, maxGrace, origins, statements } = of;
   return {
     color: brand?.color ?? '',
     font: brand?.font ?? '',
@@ -19,6 +20,7 @@ export function fieldsOf({ brand, texts, maxGrace, origins }: PortalSettings): P
     titleEn: texts?.en?.title ?? '',
     titleEs: texts?.es?.title ?? '',
     maxGrace: maxGrace ?? '',
+    statements: String(statements ?? ''),
     origins: origins?.join(', ') ?? '',
   };
 }
@@ -50,5 +52,6 @@ export function patchOf(form: PortalFields, old: PortalFields): PortalSettings {
   }
   if (form.maxGrace !== old.maxGrace) patch.maxGrace = form.maxGrace || null;
   if (form.origins !== old.origins) patch.origins = originsIn(form.origins);
+  if (form.statements !== old.statements) patch.statements = JSON.parse(form.statements || 'null');
   return patch;
 }

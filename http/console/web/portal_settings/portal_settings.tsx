@@ -3,10 +3,12 @@
 import type { FormEvent, ReactElement } from 'react';
 import { useForm, type Field } from '../form';
 import { TextField } from '../parts/fields';
+import { FormatNote } from '../parts/format_note';
 import type { WorkspaceProperties } from '../parts/in_workspace';
 import { SelectField } from '../parts/select';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
+import { metersFormat } from '../plans/named_limits';
 import { span } from '../portal/meter';
 import * as en from '../portal/text/en';
 import * as es from '../portal/text/es';
@@ -174,6 +176,13 @@ function Rules(field: Field<PortalFields>): ReactElement {
         value={form.maxGrace}
         onChange={(maxGrace) => change({ maxGrace })}
       />
+      <SelectField
+        label={text.screens.statements}
+        options={Object.entries(text.portalStatements)}
+        value={form.statements}
+        onChange={(statements) => change({ statements })}
+      />
+      {form.statements && <FormatNote needs={metersFormat} />}
       <TextField
         {...field}
         name="origins"

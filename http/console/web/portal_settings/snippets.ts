@@ -10,8 +10,9 @@ export function sessionSnippets(
   server: string,
   { slug, environments }: Workspace,
   hasWidgets: boolean,
+  hasCaps: boolean,
 ): Record<SnippetLanguage, string> {
-  const rights = '"create", "rotate", "revoke", "origins"';
+  const rights = `"create", "rotate", "revoke", "origins"${hasCaps ? ', "caps"' : ''}`;
   const names = environments.map(({ name }) => `"${name}"`).join(', ');
   const widgets = (code: string): string => (hasWidgets ? code : '');
   const quoted = (word: string): string => `'${word.replace(/'/g, '%27')}'`;

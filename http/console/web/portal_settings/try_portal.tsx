@@ -5,6 +5,7 @@ import { openPortal } from '../customers/open_portal';
 import { useForm } from '../form';
 import { Ask } from '../parts/ask';
 import { TextField } from '../parts/fields';
+import { useHasCaps } from '../plans/named_limits';
 import { may } from '../session';
 import { text } from '../text';
 
@@ -14,6 +15,7 @@ const person = 'console trial';
 export function TryPortal({ workspace }: { workspace: string }): ReactElement | null {
   const [isOpen, setOpen] = useState(false);
   const { form, field, writing } = useForm({ owner: '' });
+  const hasCaps = useHasCaps(workspace);
   if (!may('portal:write')) return null;
   const onClose = (): void => setOpen(false);
   const send = (): Promise<void> => {
@@ -21,7 +23,7 @@ export function TryPortal({ workspace }: { workspace: string }): ReactElement | 
     return openPortal(workspace, {
       owner: form.owner.trim(),
       person,
-      rights: ['create', 'rotate', 'revoke', 'origins'],
+      rights: ['create', 'rotate', 'revoke', 'origins', ...(hasCaps ? ['caps' as const] : [])],
     });
   };
   return (

@@ -26,6 +26,8 @@ const settings = [
   'quotaOverride',
   'nextPlan',
   'nextPlanAt',
+  'namedLimits',
+  'overageCaps',
 ];
 const texts = ['plan', 'billingAnchor', 'nextPlan'];
 const moments = ['expiresAt', 'notBefore', 'customerSince', 'closedAt', 'nextPlanAt'];
@@ -72,7 +74,10 @@ function dataOf(event: ProvedEvent): Record<string, unknown> {
     case 'KeyChanged':
       return changesIn(event);
     case 'KeyCredited':
-      return { units: body.number(0) - body.number(1) };
+      return {
+        units: body.number(0) - body.number(1),
+        ...(body.text(0) ? { meter: body.text(0) } : {}),
+      };
     case 'KeyRotated':
       return {
         secretVersion: body.number(0),

@@ -31,9 +31,9 @@ EventsArchived 1 -
 ValuesErased 0 [ErasedKey] [ErasedValue]
 ErasureFinished 2
 WebhookSet 5 - - EventSeq OlderWebhookSecret -
-NoticeRaised 6
+NoticeRaised 6 - -
 DeliveriesStated 4 [EventSeq] [EventSeq]
-KeyCredited 3
+KeyCredited 3 -
 KeyRehashed 0 - -
 EdgeGroupSet 3 - - - OlderEdgeToken
 EdgeStarted 4 - - -
@@ -56,8 +56,8 @@ Event 10 - - - - - Idempotency - ActorIdentity
 Idempotency 0 - - [SharedCheck]
 SharedCheck 2 - -
 OlderWebhookSecret 3
-UseRow 25 - - - - -
-StatedUse 10 Moment [StatedLease] [StatedSecret] [DayOfUse] [PaidDay]
+UseRow 25 - - - - - -
+StatedUse 10 Moment [StatedLease] [StatedSecret] [DayOfUse] [PaidDay] -
 PaidDay 5 -
 StatedLease 7
 StatedSecret 3
@@ -66,20 +66,23 @@ StatedRun 4
 ErasedKey 5
 ErasedValue 3
 Settings 0 - - - Moment RateLimit QuotaLimit [AddressRange] Resource Moment KeyRef - WorkloadTrust \
-- - Moment Moment QuotaOverride - Moment
+- - Moment Moment QuotaOverride - Moment [NamedLimit] [MeterAmount]
 KeyRef 2
 EventSeq 1
 Moment 1
 RateLimit 2
 QuotaLimit 6 -
 QuotaOverride 7 -
+NamedLimit 5 - - - -
+MeterAmount 1 -
 AddressRange 3
 Resource 0 - -
 WorkspaceDocument 6 - - - [Environment] [ScopeEntry] ErrorDialect Portal [ResourceScopes] - \
-[TokenPlace]
+[TokenPlace] [Meter]
+Meter 0 - -
 TokenPlace 0 - - -
 ResourceScopes 0 - -
-Portal 1 - [NamedText] [NamedText]
+Portal 2 - [NamedText] [NamedText]
 Environment 1 - - RateLimit
 ScopeEntry 0 - -
 ErrorDialect 0 - - [NamedText] [NamedText]
@@ -99,11 +102,12 @@ ReviewedGrant 0 - - -
 KeyDecision 4
 RuleEvent 1
 NodeSetting 0 - -
-PlanTerms 0 - RateLimit QuotaLimit RateLimit
+PlanTerms 0 - RateLimit QuotaLimit RateLimit [NamedLimit] PlanScopes
+PlanScopes 0 -
 AnchoredEnd 2
 FinalStatement 3 Statement
 CustomerBook 6 StatementTerms [Statement] Moment
-Statement 8 StatementTerms [StatementLine] Moment [PlanSpan]
+Statement 8 StatementTerms [StatementLine] Moment [PlanSpan] -
 PlanSpan 6 -
 StatementTerms 1 - -
 StatementLine 8 - -

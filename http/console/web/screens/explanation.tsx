@@ -13,6 +13,7 @@ import { Table } from '../parts/table';
 import { Trouble } from '../parts/trouble';
 import { StatedReason, Who } from '../parts/who';
 import { When } from '../parts/words';
+import { metersOf } from '../plans/named_limits';
 import { useReading } from '../reading';
 import type { RefusalCauses } from '../schema';
 import { may } from '../session';
@@ -36,16 +37,17 @@ export function Why({ item, since, onRemedy, onClose }: Properties): ReactElemen
   const reading = useReading<RefusalCauses>(causesPath(item.workspace, { key: item.id, since }));
   const secrets = [...item.secrets].reverse();
   const blank = { secret: String(secrets[0]?.version), scopes: '', ip: '', origin: '' };
-  const [form, setForm] = useState(blank);
+  const [form, setForm] = useState({ ...blank, meters: '' });
   const [path, setPath] = useState('');
   const ask = (next: typeof form): void => {
-    const fields = { ...next, scopes: words(next.scopes).join(), ip: next.ip.trim() };
+    const [scopes, meters] = [next.scopes, next.meters].map((list) => words(list).join());
+    const fields = { ...next, scopes, meters, ip: next.ip.trim() };
     setForm(next);
     setPath(`keys/${item.id}/explanation${query(fields)}`);
   };
   const begin = (): void => {
     const lacking = reading.body?.causes.find(({ code }) => code === 'insufficient_scope');
-    if (!path) ask({ ...blank, scopes: lacking?.values.join(', ') ?? '' });
+    if (!path) ask({ ...form, scopes: lacking?.values.join(', ') ?? '' });
   };
   const field = { form, change: (part: Partial<typeof form>) => setForm({ ...form, ...part }) };
   return (
@@ -58,6 +60,9 @@ export function Why({ item, since, onRemedy, onClose }: Properties): ReactElemen
             <TextField {...field} name="scopes" label={text.whyScopes} />
             <TextField {...field} name="ip" label={text.whyAddress} />
             {item.allowedOrigins && <TextField {...field} name="origin" label={text.whyOrigin} />}
+            {metersOf(item.workspace).length > 0 && (
+              <TextField {...field} name="meters" label={text.metersTitle} />
+            )}
             {secrets.length > 1 && (
               <SelectField
                 label={text.whySecret}
@@ -100,7 +105,7 @@ export function Verdict({ path, brief }: { path: string; brief?: boolean }): Rea
         <Table
           caption={text.whyOthers}
           items={body.rules.filter((one) => one !== failed && one.rule in text.keyOutcomes)}
-          keyOf={({ rule }) => rule}
+          keyOf={(_, at) => at}
           classOf={({ result }) => (result.startsWith('not') ? 'ended' : undefined)}
           columns={[
             [text.formReason, 'c2 wide', (one) => capital(nameOf(one))],
@@ -129,6 +134,7 @@ function Setting({ of }: { of: Rule }): ReactElement {
   return (
     <>
       {(of.account || of.limit === 'account-quota') && `${text.customerOne}: `}
+      {of.limitName && `${of.limitName} (${of.meter}): `}
       <Detail of={of} />
       {event && (
         <div className="muted small">

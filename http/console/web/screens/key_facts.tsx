@@ -6,10 +6,10 @@ import { Facts } from '../parts/facts';
 import { Scopes } from '../parts/scopes';
 import { KeyLink } from '../parts/subject';
 import { When } from '../parts/words';
-import { usePlanOf } from '../plans/known_plans';
+import { meterWords, usePlanOf } from '../plans/known_plans';
 import { useReading } from '../reading';
 import { address } from '../routes';
-import { scopesInForce } from '../scopes';
+import { scopeLimit, scopesInForce, withheldFrom, withinLimit } from '../scopes';
 import { claimOf, signInOf } from '../sign_ins';
 import { roleName, roleWith, useRoles } from '../team/roles';
 import { text } from '../text';
@@ -18,7 +18,7 @@ import type { Key, Workspace } from '../types';
 import { systemWorkspace } from '../workspaces';
 import { LostUnits } from './lost_units';
 import { quotaOf, QuotaUsed, rateLimitOf, rateLimitText } from './quota';
-import type { UnitsKind } from './units_dialog';
+import { metersFor, type UnitsKind } from './units_dialog';
 
 interface Properties {
   item: Key;
@@ -42,7 +42,19 @@ export function KeyFacts({ item, workspace, onOpen, onMetadata }: Properties): R
   const isFree =
     isKey && workspace?.environments.find((one) => one.name === item.environment)?.free;
   const isPerson = item.origin === 'person';
-  const inForce = scopesInForce(item, workspace);
+  // The key's health tells when the account's meter has moved, so the account needs no polling.
+  const share = item.health?.account?.quota;
+  const moved = share ? `?health=true#${share.used}/${share.total}` : '';
+  const { body } = useReading<Key>(account ? `keys/${account}${moved}` : null);
+  const payer = body?.id === account ? body : null;
+  const [ofResource, ofPlan] = [scopeLimit(workspace, resource?.kind), item.limits?.scopes];
+  // Only lists of keys have `limitedTo`.
+  const limitedTo = [ofPlan, payer?.limits?.scopes].reduce<string[] | undefined>(
+    (both, one) => (one ? withinLimit(one, both) : both),
+    ofResource,
+  );
+  const inForce = scopesInForce({ ...item, limitedTo }, workspace);
+  const withheld = withheldFrom({ ...item, limitedTo }, ofResource);
   const emptyIsAll = workspace || isAdmin ? inForce.emptyIsAll : undefined;
   const signIn = signInOf(item);
   const claim = claimOf(item, useKey(signIn?.admin));
@@ -67,14 +79,19 @@ export function KeyFacts({ item, workspace, onOpen, onMetadata }: Properties): R
           isFree && [text.workspacesFree, text.workspacesFreeHelp],
           isAdmin && !!role && [text.adminsRole, roleName(role)],
           isKey && [text.keysScopes, <HeldScopes of={inForce.of} emptyIsAll={emptyIsAll} />],
+          !isKey && ofPlan && [text.keysScopes, <HeldScopes of={ofPlan} emptyIsAll={false} />],
+          !!withheld && [meterWords.withheld, withheld],
           (isKey || !!item.expiresAt) && [text.newKeyExpires, <When at={item.expiresAt} />],
           (!isKey || !!plan) && [text.planOne, <strong>{planName}</strong>],
           !item.closedAt && quota && [text.keyQuota, <QuotaUsed of={item} />],
           hasLeases && [text.quotaLost, <LostUnits id={item.id} mayChange={!!onOpen} />],
           !!billingAnchor && [text.planBillingDate, date(`${billingAnchor}T12:00`)],
-          [text.keyRateLimit, account && !rate ? text.keyNoOwnLimit : rateLimitText(rate)],
+          (rate || !item.limits?.namedLimits) && [
+            text.keyRateLimit,
+            account && !rate ? text.keyNoOwnLimit : rateLimitText(rate),
+          ],
           terms?.keyRateLimit && [text.planKeyRate, rateLimitText(terms.keyRateLimit)],
-          !!account && [text.customerOne, <Account key={account} id={account} of={item} />],
+          !!account && [text.customerOne, <Account id={account} of={item} body={payer} />],
           isKey && [text.newKeyAddresses, item.allowedIps.join(', ') || text.keyAnywhere],
           item.allowedOrigins && [text.keyOrigins, item.allowedOrigins.join(', ')],
           isKey && resource && !signIn && [text.keyResource, `${resource.kind}/${resource.id}`],
@@ -114,8 +131,7 @@ export function KeyFacts({ item, workspace, onOpen, onMetadata }: Properties): R
 // A closed customer's bill can still be corrected.
 function unitsKindsOf(item: Key): UnitsKind[] {
   const quota = item.closedAt ? null : quotaOf(item);
-  const kinds: UnitsKind[] = quota ? ['credit'] : [];
-  if ((quota?.credits ?? 0) > 0) kinds.push('withdraw');
+  const kinds = (['credit', 'withdraw'] as const).filter((kind) => metersFor(kind, item).length);
   if (item.customerSince) return [...kinds, 'charge', 'refund'];
   const mayRefund = item.workspace !== systemWorkspace && (item.origin !== 'account' || quota);
   return mayRefund ? [...kinds, 'refund'] : kinds;
@@ -135,11 +151,7 @@ function HeldScopes({ of, emptyIsAll }: { of: string[]; emptyIsAll?: boolean }):
 }
 
 // The account's limits apply to the key too, so they may be the ones that refuse it.
-function Account({ id, of }: { id: string; of: Key }): ReactElement {
-  // The key's health tells when the account's meter has moved, so the account needs no polling.
-  const share = of.health?.account?.quota;
-  const moved = share ? `?health=true#${share.used}/${share.total}` : '';
-  const { body } = useReading<Key>(`keys/${id}${moved}`);
+function Account({ id, of, body }: { id: string; of: Key; body: Key | null }): ReactElement {
   const rate = body && rateLimitOf(body, null);
   const keyRate = usePlanOf(of.workspace, body?.plan)?.keyRateLimit;
   return (

@@ -39,7 +39,8 @@ export function isCalendar(window: string): boolean {
   return /^[a-z]/.test(window);
 }
 
-type Limited = Partial<Omit<Key, 'quota'>> & Partial<Pick<Plan, 'quota' | 'keyRateLimit'>>;
+type Limited = Partial<Omit<Key, 'quota' | 'scopes' | 'namedLimits'>> &
+  Partial<Pick<Plan, 'quota' | 'keyRateLimit'>>;
 
 export function limitsOf(of: Limited): LimitForm {
   const { rateLimit, quota, account, allowedOrigins } = of;

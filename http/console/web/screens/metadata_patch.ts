@@ -17,6 +17,10 @@ function difference(before: unknown, after: unknown): unknown {
   );
 }
 
+// Undefined if nothing has changed, which keeps the member out of a request.
+export const changesOf = (before: unknown, after: unknown): unknown =>
+  JSON.stringify(before) === JSON.stringify(after) ? undefined : difference(before, after);
+
 function isExact(value: unknown): boolean {
   if (typeof value === 'object') return Object.values(value ?? {}).every(isExact);
   if (typeof value !== 'number' || Number.isSafeInteger(value)) return true;

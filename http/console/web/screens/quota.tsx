@@ -13,6 +13,9 @@ export function quotaOf(key: Key): Quota | null {
   return (key.limits ?? key).quota;
 }
 
+export const namedQuotasOf = (key: Key): [string, schema.NamedLimitInForce][] =>
+  Object.entries(key.limits?.namedLimits ?? {}).filter(([, { kind }]) => kind === 'quota');
+
 export function rateLimitOf(key: Key, workspace: Workspace | null): schema.RateLimit | null {
   const environment = workspace?.environments.find(({ name }) => name === key.environment);
   const inherited = key.origin === 'account' ? null : environment?.rateLimit;
@@ -24,7 +27,8 @@ export function shareOf(key: Key): { used: number; total: number } | undefined {
   const quota = quotaOf(key);
   if (!quota) return undefined;
   const total = quota.limit + Math.max(quota.credits ?? 0, 0);
-  return key.health?.quota ?? { used: total - quota.remaining, total };
+  const fullest = key.health?.quota;
+  return fullest && !fullest.limitName ? fullest : { used: total - quota.remaining, total };
 }
 
 export function rateLimitText(rate: schema.RateLimit | null | undefined): string {

@@ -14,12 +14,31 @@ import type { Statement } from '../types';
 const parts = ['fromPlan', 'fromCredits', 'overage'] as const;
 type Part = (typeof parts)[number];
 
-const sumOf = (lines: StatementLine[], part: Part): number =>
+type Split = Record<'cost' | Part, number>;
+
+const sumOf = (lines: Split[], part: keyof Split): number =>
   lines.reduce((sum, line) => sum + line[part], 0);
 
 // Credits were paid for in advance.
 export const amountOf = ({ cost, adjustments, lines }: Statement): number =>
   cost + adjustments - sumOf(lines ?? [], 'fromCredits');
+
+const linesOn = ({ meterLines = [] }: Statement, meter: string) =>
+  meterLines.filter((line) => line.meter === meter);
+
+function Amounts({ of }: { of: Statement }): ReactElement {
+  const meters = Object.keys(of.meters ?? {}).map((meter) => {
+    const lines = linesOn(of, meter);
+    const amount = sumOf(lines, 'cost') - sumOf(lines, 'fromCredits');
+    return <p key={meter} className="small">{`${meter}: ${number(amount)}`}</p>;
+  });
+  return (
+    <div>
+      <strong>{number(amountOf(of))}</strong>
+      {meters}
+    </div>
+  );
+}
 
 // The server joins the plans beyond its limit of entries under `*`.
 const planIn = ({ plan }: Pick<Statement, 'plan'>): string | null =>
@@ -52,7 +71,7 @@ export function statementColumns(open: string, onOpen: (id: string) => void): Co
     [text.keyPeriod, '', period],
     [text.planOne, 'named wide', plansOf],
     [words.included, 'named', includedIn],
-    [words.amount, 'named', (one) => <strong>{number(amountOf(one))}</strong>, '-amount'],
+    [words.amount, 'named', (one) => <Amounts of={one} />, '-amount'],
     [text.keysStatus, 'statement-state', (one) => <State of={one} />],
   ];
 }
@@ -72,7 +91,7 @@ function State({ of: { final, gaps, status } }: { of: Statement }): ReactElement
 
 export function Details({ of }: { of: Statement }): ReactElement {
   const words = text.statement;
-  const { plans, lines } = of;
+  const { plans, lines, meterLines } = of;
   const sums = ['allowed', 'cost', 'adjustments', 'refunded', 'credits', 'excess'] as const;
   const figures: [string, number][] = sums.map((name) => [words[name], of[name]]);
   for (const [name, cost] of Object.entries(of.environments)) {
@@ -108,7 +127,17 @@ export function Details({ of }: { of: Statement }): ReactElement {
           caption={words.split}
           items={[...lines].sort((a, b) => +a.adjustment - +b.adjustment || place(a) - place(b))}
           columns={[
-            [text.keysEnvironment, '', sourceOf],
+            [text.keysEnvironment, '', (one) => sourceOf(one, one.environment ?? words.direct)],
+            ...(['cost', ...parts] as const).map(unitsColumn),
+          ]}
+        />
+      )}
+      {meterLines && (
+        <ByPlan
+          caption={text.metersTitle}
+          items={meterLines}
+          columns={[
+            [text.meterOne, '', (one) => sourceOf(one, one.meter)],
             ...(['cost', ...parts] as const).map(unitsColumn),
           ]}
         />
@@ -117,16 +146,15 @@ export function Details({ of }: { of: Statement }): ReactElement {
   );
 }
 
-function sourceOf({ environment, adjustment }: StatementLine): string {
-  const source = environment ?? text.statement.direct;
+function sourceOf({ adjustment }: { adjustment: boolean }, source: string): string {
   return adjustment ? `${text.statement.adjustments}: ${source}` : source;
 }
 
-function unitsColumn(name: 'cost' | Part): Column<StatementLine | StatementPlan> {
+function unitsColumn(name: 'cost' | Part): Column<Split> {
   return [text.statement[name], 'named', (one) => number(one[name])];
 }
 
-function ByPlan<Item extends StatementLine | StatementPlan>(of: {
+function ByPlan<Item extends Pick<Statement, 'plan'>>(of: {
   caption: string;
   items: Item[];
   columns: Column<Item>[];
@@ -142,7 +170,7 @@ const plainColumns = [
 type PlainName = (typeof plainColumns)[number] | Part | 'status';
 
 // The same as in the CSV of `keyledger statements`.
-export function exportedColumns(environments: string[]): CsvColumn<Statement>[] {
+export function exportedColumns(environments: string[], meters: string[]): CsvColumn<Statement>[] {
   const of = (sums: Record<string, number>, name: string): number =>
     Object.hasOwn(sums, name) ? sums[name] : 0;
   const plain = (name: PlainName): CsvColumn<Statement> => [name, (one) => one[name]];
@@ -159,5 +187,13 @@ export function exportedColumns(environments: string[]): CsvColumn<Statement>[] 
       `adjustments${capital(part)}`,
       ({ lines }) => lines && sumOf(lines.filter((line) => line.adjustment), part),
     ]),
+    ...meters.flatMap((meter) => [false, true].flatMap((late) => meterColumns(meter, late))),
   ];
+}
+
+function meterColumns(meter: string, late: boolean): CsvColumn<Statement>[] {
+  return (['cost', ...parts] as const).map((part) => [
+    `meters.${meter}.${late ? `adjustments${part === 'cost' ? '' : capital(part)}` : part}`,
+    (one) => sumOf(linesOn(one, meter).filter((line) => line.adjustment === late), part),
+  ]);
 }

@@ -188,7 +188,9 @@ export function ErasedStatements(of: { workspace: Workspace; item: Key }): React
 
 function Download(of: { workspace: Workspace; rows: Statement[]; name: string }): ReactElement {
   const { workspace, rows, name } = of;
-  const columns = exportedColumns(workspace.environments.map((one) => one.name));
+  const meters = new Set([workspace, ...rows].flatMap((one) => Object.keys(one.meters ?? {})));
+  const environments = workspace.environments.map((one) => one.name);
+  const columns = exportedColumns(environments, [...meters].sort());
   return (
     <div className="row end">
       {rows.length > 0 && (

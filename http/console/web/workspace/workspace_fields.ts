@@ -1,5 +1,6 @@
 // The fields of a workspace as people edit them, and the merge patch that they become.
 
+import { changesOf } from '../screens/metadata_patch';
 import type { Environment, Scope, Workspace } from '../types';
 import { lineOf, placesOf } from './token_places';
 
@@ -16,6 +17,7 @@ export interface WorkspaceFields {
   name: string;
   environments: EnvironmentFields[];
   scopes: string;
+  meters: string;
   emptyScopes: 'none' | 'all';
   onStale: 'deny' | 'serve';
   staleFor: string;
@@ -42,6 +44,9 @@ export function formOf(of: Workspace): WorkspaceFields {
       limit: rateLimit?.window === '1m' ? String(rateLimit.limit) : '',
     })),
     scopes: of.scopes.map((one) => `${one.name} ${one.description ?? ''}`.trim()).join('\n'),
+    meters: Object.entries(of.meters ?? {})
+      .map(([name, { scopes }]) => [name, ...(scopes ?? [])].join(' '))
+      .join('\n'),
     emptyScopes: of.emptyScopes,
     onStale: of.onStale,
     staleFor: of.staleFor ?? '',
@@ -77,6 +82,12 @@ function scopesOf(entered: string): Scope[] {
     });
 }
 
+function metersIn(entered: string): object {
+  const lines = scopesOf(entered.replaceAll(',', ' '));
+  const meters = lines.map(({ name, description }) => [name, { scopes: description?.split(' ') }]);
+  return Object.fromEntries(meters);
+}
+
 // A limit that is not of a minute stays as it is until somebody enters another.
 function environmentsOf(form: WorkspaceFields, item: Workspace): Environment[] {
   return form.environments.map(({ name, tag, limit, free }, index) => {
@@ -98,6 +109,8 @@ export function patchOf(
     if (form[name] !== old[name]) patch[name] = form[name];
   }
   if (form.scopes !== old.scopes) patch.scopes = scopesOf(form.scopes);
+  const meters = changesOf(metersIn(old.meters), metersIn(form.meters));
+  if (meters) patch.meters = meters;
   if (JSON.stringify(form.environments) !== JSON.stringify(old.environments)) {
     patch.environments = environmentsOf(form, item);
   }

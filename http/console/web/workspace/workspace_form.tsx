@@ -3,11 +3,13 @@
 import { useState, type FormEvent, type ReactElement } from 'react';
 import { customersFormat } from '../customers/record';
 import type { Field } from '../form';
+import { CodeField } from '../parts/code_field';
 import { Segments, TextField, Tick } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
 import { Trouble } from '../parts/trouble';
 import { usePlans } from '../plans/known_plans';
+import { metersFormat } from '../plans/named_limits';
 import { useWriting } from '../reading';
 import { announce } from '../store';
 import { text } from '../text';
@@ -77,6 +79,14 @@ export function WorkspaceForm({ item, mayChange, onSaved }: Properties): ReactEl
             ]}
             onChange={(emptyScopes) => change({ emptyScopes })}
           />
+          <CodeField
+            label={text.metersTitle}
+            help={text.metersHelp}
+            rows={4}
+            value={form.meters}
+            onChange={(meters) => change({ meters })}
+          />
+          {!old.meters && form.meters && <FormatNote needs={metersFormat} />}
         </section>
         <section className="stack">
           <Segments
