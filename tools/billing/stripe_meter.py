@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Sends each final statement to a Stripe meter, once. Run it every five minutes.
+"""Sends each final statement to Stripe's meters, once. Run it every five minutes.
 
 Owners are Stripe's customer IDs. The environment has KEYLEDGER_URL, KEYLEDGER_TOKEN (with the scope
 keys:read) and STRIPE_API_KEY. It exits with 1 while a statement is unsent, and says why.
@@ -37,8 +37,18 @@ LIVE_RATE, SANDBOX_RATE = 900, 20
 SECONDS_BEFORE_ATTEMPTS = (0, 0.1, 0.4, 1.2)
 CUSTOMERS_PER_COMMIT = 64
 NO_PLAN = "-"
+COST, CHECKS = "cost", "checks"  # the built-in meters
 FURTHER_PLANS = "*"  # those that a statement has no room to name
 NETWORK_ERRORS = (OSError, ValueError, http.client.HTTPException)
+BILL_YOURSELF = "bill it yourself and give --sent"
+SKIP_REASON = (
+    "--skip-plan and --skip-expired need a period that is all in ledger format 6, "
+    f"and names all its plans; {BILL_YOURSELF}, or give --bill-held"
+)
+FREE_REASON = (
+    '--free doesn\'t work for meters, unlike "free": true in the workspace; '
+    f"{BILL_YOURSELF}, or give --bill-held"
+)
 
 TABLES = """
 PRAGMA secure_delete = ON;
@@ -58,18 +68,27 @@ class Line(NamedTuple):
     environment: str | None
     is_adjustment: bool
     units: int  # without those that are known to be prepaid
+    overage: int = 0
 
 
 class Statement(NamedTuple):
+    """Of one meter. Unless that is `cost`, `id` and `customer` end with a dot and its name."""
+
     id: str
     customer: str
     owner: str | None
     until: float
     is_split: bool  # it states its plans, status and prepaid units
-    is_expired: bool
+    is_expired: bool | None  # None if the statement doesn't say
     hints_at_credits: bool
     hides_plans: bool
     lines: list[Line]
+    doubt: str | None = None  # a reason for holding it that outlasts the option
+
+
+class Price(NamedTuple):
+    event: str
+    only_overage: bool
 
 
 class Kind(enum.Enum):
@@ -110,17 +129,18 @@ def warn(text: str) -> None:
     print(text, file=sys.stderr)
 
 
+def meter_of(item: Statement | Unsent) -> str:
+    return item.id.partition(".")[2] or COST
+
+
+def read_line(line: dict[str, Any]) -> Line:
+    plan, units = line["plan"] or NO_PLAN, line["cost"] - line["fromCredits"]
+    return Line(plan, line.get("environment"), line["adjustment"], units, line["overage"])
+
+
 def read_lines(item: dict[str, Any]) -> list[Line]:
     if item.get("lines") is not None:
-        return [
-            Line(
-                i["plan"] or NO_PLAN,
-                i["environment"],
-                i["adjustment"],
-                i["cost"] - i["fromCredits"],
-            )
-            for i in item["lines"]
-        ]
+        return [read_line(line) for line in item["lines"]]
     lines = []
     for total, parts in (("cost", "environments"), ("adjustments", "adjustmentsByEnvironment")):
         shares = item[parts] | {None: item[total] - sum(item[parts].values())}
@@ -128,23 +148,42 @@ def read_lines(item: dict[str, Any]) -> list[Line]:
     return lines
 
 
-def read_object(item: dict[str, Any]) -> Statement | dict[str, Any]:
+def read_object(item: dict[str, Any]) -> list[Statement] | dict[str, Any]:
     """Shrinks each statement during parsing, because one response can hold a million."""
-    if not isinstance(item.get("adjustmentsByEnvironment"), dict):
+    if "adjustmentsByEnvironment" not in item or not isinstance(item.get("id"), str):
         return item
     is_over_limit = item["included"] is not None and item["cost"] > item["included"]
     parts = (item.get("lines") or []) + (item.get("plans") or [])
-    return Statement(
+    cost = Statement(
         id=item["id"],
         customer=item["customer"],
         owner=item["owner"],
         until=datetime.datetime.fromisoformat(item["until"].replace("Z", "+00:00")).timestamp(),
         is_split=item.get("lines") is not None,
-        is_expired=item.get("status") == "expired",
+        is_expired=item["status"] == "expired" if item.get("status") else None,
         hints_at_credits=item["credits"] > 0 or is_over_limit,
         hides_plans=any(part["plan"] == FURTHER_PLANS for part in parts),
-        lines=[line for line in read_lines(item) if line.units],
+        lines=[line for line in read_lines(item) if line.units or line.overage],
     )
+    by_meter = collections.defaultdict(list)
+    for stated in item.get("meterLines", []):
+        if stated["fromPlan"] or stated["overage"]:
+            by_meter[stated["meter"]].append(read_line(stated))
+    return [cost] + [
+        cost._replace(
+            id=f"{cost.id}.{meter}",
+            customer=f"{cost.customer}.{meter}",
+            is_split=True,
+            hides_plans=any(line.plan == FURTHER_PLANS for line in lines),
+            lines=lines,
+        )
+        for meter, lines in by_meter.items()
+    ]
+
+
+def read_held(text: str) -> Statement:
+    item = Statement(**{"doubt": SKIP_REASON} | json.loads(text))
+    return item._replace(lines=[Line(*line) for line in item.lines])
 
 
 class Collector:
@@ -164,6 +203,14 @@ class Collector:
         with self.opener.open(urllib.request.Request(url, None, headers), timeout=60) as response:
             return dict(json.loads(response.read().decode(), object_hook=read_object))
 
+    def get_statements(self, path: str) -> dict[str, Any]:
+        answer = self.get(path)
+        return answer | {"items": [item for meters in answer["items"] for item in meters]}
+
+    def held(self) -> list[Statement]:
+        query = "SELECT statement FROM held WHERE workspace = ? ORDER BY rowid"
+        return [read_held(text) for (text,) in self.state.execute(query, (self.options.workspace,))]
+
     def check_names(self, kind: str, given: list[str], existing: set[str]) -> None:
         """A name that has passed once stays valid, so that deleting a plan doesn't stop billing."""
         query = "SELECT 1 FROM known WHERE workspace = ? AND kind = ? AND name = ?"
@@ -180,10 +227,19 @@ class Collector:
         lines = [line for item in answer["items"] for line in item.lines]
         environments = {line.environment for line in lines} | set(answer["environments"])
         self.check_names("environment", self.options.free, environments - {None})
+        meters = {COST, CHECKS, *answer.get("meters", [])}
+        meters |= {meter_of(item) for item in answer["items"] + self.held()}
+        self.check_names("meter", [*self.options.prices, *self.options.skip_meter], meters)
         if self.options.skip_plan:
             plans = {plan["slug"] for plan in self.get("plans")["items"]} | {NO_PLAN}
             plans |= {line.plan for line in lines if line.plan}
             self.check_names("plan", self.options.skip_plan, plans)
+
+    def as_priced(self, item: Statement) -> Statement:
+        price, lines = self.options.prices.get(meter_of(item)), item.lines
+        if price and price.only_overage:
+            lines = [line._replace(units=line.overage) for line in lines]
+        return item._replace(lines=[line for line in lines if line.units])
 
     def kind_of(self, item: Statement, line: Line) -> Kind:
         if line.environment in self.options.free or line.plan in self.options.skip_plan:
@@ -225,15 +281,16 @@ class Collector:
         """Oldest first. An erased owner's can't be found, but no later statement is billed."""
         if item.owner is None:
             return []
+        owner = urllib.parse.quote(item.owner, safe="")
         try:
-            answer = self.get(f"customers/{urllib.parse.quote(item.owner, safe='')}/statements")
+            answer = self.get_statements(f"customers/{owner}/statements")
         except urllib.error.HTTPError as error:
             if error.code != 404:
                 raise
             warn(f"{item.id}: its owner is gone, so refunds for earlier periods aren't deducted")
             return []
         return [
-            i
+            self.as_priced(i)
             for i in reversed(answer["items"])
             if i.customer == item.customer and i.until < item.until
         ]
@@ -251,6 +308,9 @@ class Collector:
         return self.book(item, lots)[0]
 
     def enqueue(self, item: Statement) -> None:
+        if meter_of(item) not in self.options.prices:
+            return
+        item = self.as_priced(item)
         billable = self.billable_units(item)
         stated = sum(i.units for i in item.lines if self.kind_of(item, i) is Kind.BILLED)
         if billable > stated:
@@ -275,19 +335,34 @@ class Collector:
             row = item.id, item.owner, item.until, units
             self.state.execute("INSERT INTO unsent VALUES (?, ?, ?, ?, NULL)", row)
 
-    def must_hold(self, item: Statement) -> bool:
-        if item.hides_plans and self.options.skip_plan:
-            return True
-        if item.is_split or not self.needs_split:
-            return False
-        return any(self.kind_of(item, line) is Kind.BILLED for line in item.lines)
+    def doubt_about(self, item: Statement) -> str | None:
+        """Why it may have units that an option should leave off the bill."""
+        options = self.options
+        if item.hides_plans and options.skip_plan:
+            return SKIP_REASON
+        if all(self.kind_of(item, line) is not Kind.BILLED for line in item.lines):
+            return None
+        if options.free and meter_of(item) != COST:
+            return FREE_REASON
+        lacks_status = item.is_expired is None and options.skip_expired
+        return SKIP_REASON if lacks_status or (self.needs_split and not item.is_split) else None
+
+    def reason_to_hold(self, item: Statement) -> str | None:
+        options, meter = self.options, meter_of(item)
+        if meter in options.skip_meter:
+            return None
+        if any(self.kind_of(item, line) is not Kind.FREE for line in item.lines):
+            if meter not in options.prices:
+                return f"no option names the meter {meter}; give --meter, --overage or --skip-meter"
+            if options.prices[meter].only_overage and not item.is_split:
+                return f"--overage needs a period that is all in ledger format 6; {BILL_YOURSELF}"
+        return None if options.bill_held else item.doubt or self.doubt_about(item)
 
     def release_held(self) -> None:
-        query = "SELECT statement FROM held WHERE workspace = ? ORDER BY rowid"
-        for (text,) in self.state.execute(query, (self.options.workspace,)).fetchall():
-            item = Statement(**json.loads(text))
-            self.enqueue(item._replace(lines=[Line(*line) for line in item.lines]))
-            self.state.execute("DELETE FROM held WHERE id = ?", (item.id,))
+        for item in self.held():
+            if not self.reason_to_hold(item):
+                self.enqueue(item)
+                self.state.execute("DELETE FROM held WHERE id = ?", (item.id,))
 
     def collect(self) -> None:
         """Queues the statements that have become final since the last run: all of them, or none."""
@@ -296,16 +371,16 @@ class Collector:
         (since,) = state.execute(query, (options.workspace,)).fetchone() or (options.start,)
         if not since:
             sys.exit(f"{options.state} has no earlier run. If this is the first, give --start.")
-        answer = self.get(f"statements?endedAfter={urllib.parse.quote(since)}")
+        answer = self.get_statements(f"statements?endedAfter={urllib.parse.quote(since)}")
         with state:
             self.check_options(answer)
-            if options.bill_held:
-                self.release_held()
+            self.release_held()
             for item in sorted(answer["items"], key=lambda item: float(item.until)):
                 if not state.execute("INSERT OR IGNORE INTO seen VALUES (?)", (item.id,)).rowcount:
                     continue
-                if self.must_hold(item) and not options.bill_held:
-                    row = item.id, options.workspace, json.dumps(item._asdict())
+                if self.reason_to_hold(item):
+                    held = item._replace(doubt=self.doubt_about(item))
+                    row = item.id, options.workspace, json.dumps(held._asdict())
                     state.execute("INSERT INTO held VALUES (?, ?, ?)", row)
                 else:
                     self.enqueue(item)
@@ -384,7 +459,7 @@ class Stripe:
         now = time.time()
         is_late = now >= item.until + INVOICE_SECONDS
         form = {
-            "event_name": self.options.event,
+            "event_name": self.options.prices[meter_of(item)].event,
             "identifier": item.id,
             # Stripe would accept an event for a finalized invoice, and never bill it.
             "timestamp": int(now if is_late else item.until - 1),
@@ -412,6 +487,8 @@ class Stripe:
     def send(self, item: Unsent) -> tuple[Result, str]:
         if item.owner is None:
             return Result.REFUSED, "its owner was erased; bill it yourself, then give --sent"
+        if meter_of(item) not in self.options.prices:
+            return Result.REFUSED, "give its meter's --meter or --overage again, or --sent"
         if item.in_doubt_since and time.time() - item.in_doubt_since > REPEAT_SECONDS:
             return Result.UNKNOWN, "Stripe may have it; look there, then give --sent or --resend"
         is_in_doubt = False
@@ -467,13 +544,36 @@ def send_all(state: sqlite3.Connection, stripe: Stripe) -> None:
         state.commit()
 
 
+def read_prices(parser: argparse.ArgumentParser, options: argparse.Namespace) -> dict[str, Price]:
+    prices = {}
+    for given, only_overage in ((options.meter, False), (options.overage, True)):
+        for text in given:
+            meter, _, event = text.partition("=")
+            if not meter or not event:
+                parser.error(f"expected METER=EVENT: {text}")
+            if meter in prices or meter in options.skip_meter:
+                parser.error(f"two options name the meter {meter}")
+            prices[meter] = Price(event, only_overage)
+    if COST not in options.skip_meter:
+        prices.setdefault(COST, Price(options.event, only_overage=False))
+    if len({price.event for price in prices.values()}) < len(prices):
+        parser.error("each meter needs an event name of its own, and `cost` has that of --event")
+    return prices
+
+
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     add = parser.add_argument
     add("--workspace", required=True)
     add("--state", required=True, metavar="FILE", help="remembers what was sent; back it up")
     add("--start", metavar="TIME", help="only in the first run: skip periods that ended by then")
-    add("--event", default="api_usage", help="the meter's event name (default: api_usage)")
+    add("--event", default="api_usage", help="the event name for `cost` (default: api_usage)")
+    for flag, value, meaning in (
+        ("--meter", "METER=EVENT", "bill this meter's units, except prepaid ones"),
+        ("--overage", "METER=EVENT", "bill only this meter's overage"),
+        ("--skip-meter", "METER", "don't bill this meter"),
+    ):
+        add(flag, action="append", default=[], metavar=value, help=meaning)
     add("--free", action="append", default=[], metavar="ENVIRONMENT", help="don't bill this one")
     add(
         "--skip-plan",
@@ -491,6 +591,7 @@ def parse_options() -> argparse.Namespace:
     for name in ("KEYLEDGER_URL", "KEYLEDGER_TOKEN", "STRIPE_API_KEY"):
         if not os.environ.get(name):
             parser.error(f"set {name}")
+    options.prices = read_prices(parser, options)
     return options
 
 
@@ -506,22 +607,19 @@ def main() -> int:
             state.execute("UPDATE unsent SET in_doubt_since = NULL WHERE id = ?", (options.resend,))
         # Loading the system's certificates costs far more than a request.
         tls = ssl.create_default_context()
-        is_collected = False
+        collector, is_collected = Collector(state, options, tls), False
         try:
-            Collector(state, options, tls).collect()
+            collector.collect()
             is_collected = True
         except UnknownNameError as error:
             warn(f"no new statement is billed, because {error}")
         except NETWORK_ERRORS as error:
             warn(f"can't read the statements: {error}")
         send_all(state, Stripe(options, tls))
-        held = state.execute("SELECT id FROM held").fetchall()
-        for (name,) in held:
-            warn(
-                f"{name}: held, because --skip-plan and --skip-expired need a period that is all "
-                "in ledger format 6, and names all its plans; "
-                "bill it yourself and give --sent, or give --bill-held"
-            )
+        held = state.execute("SELECT id, statement FROM held").fetchall()
+        for name, text in held:
+            reason = collector.reason_to_hold(read_held(text)) or "this run didn't get to it"
+            warn(f"{name}: held, because {reason}")
         is_sent = not held and state.execute("SELECT 1 FROM unsent").fetchone() is None
         return 0 if is_collected and is_sent else 1
 

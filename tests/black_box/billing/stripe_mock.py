@@ -55,6 +55,7 @@ class Stripe(Mock):
         super().__init__(MeterEvents)
         self.clock, self.identifiers = clock, {}
         self.usage = collections.defaultdict(collections.Counter)
+        self.meters = {}  # further event names, each with a Counter by customer
         # By customer: a status, "lost" for an answer that never arrives, "page" for a proxy's 200,
         # or "close" to hang up after the answer. A list has the faults of the next requests.
         self.faults = {}
@@ -93,6 +94,9 @@ class Stripe(Mock):
         # An event for a finalized invoice or an unknown meter is accepted, and never billed.
         if month >= last_open and event["event_name"] == "api_usage":
             self.usage[event["payload[stripe_customer_id]"]][month] += int(event["payload[value]"])
+        if month >= last_open and event["event_name"] in self.meters:
+            units = {event["payload[stripe_customer_id]"]: int(event["payload[value]"])}
+            self.meters[event["event_name"]].update(units)
         return 200, ""
 
     def invoices(self):

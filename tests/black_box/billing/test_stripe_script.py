@@ -1,12 +1,14 @@
 """What tools/billing/stripe_meter.py makes of given statements, and how it treats Stripe."""
 
 import base64
+import collections
 import contextlib
 import pathlib
 import sqlite3
 import tempfile
 import time
 import unittest
+from typing import Any
 
 from harness.cases import seconds_of
 from harness.moved_clock import HOUR, MovedClock
@@ -60,6 +62,62 @@ class ScriptCase(unittest.TestCase):
 
     def billed(self):
         return {owner: sum(months.values()) for owner, months in self.stripe.invoices().items()}
+
+
+def metered(meter: str, cost: int, **fields: Any) -> dict[str, Any]:
+    one: dict[str, Any] = line(cost, **fields) | {"meter": meter}
+    del one["environment"]
+    return one
+
+
+class Meters(ScriptCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.stripe.meters = {name: collections.Counter() for name in ("mail", "find")}
+
+    def test_each_meter_is_billed_once_and_keeps_its_own_refunds(self) -> None:
+        options = "--overage=emails=mail", "--meter=search.v2=find", "--overage=cost=api_usage"
+        used = [metered("emails", 90, prepaid=10, overage=30), metered("search.v2", 9, prepaid=2)]
+        self.add("ada", line(50, overage=4), meterLines=used)
+        self.stripe.faults["ada"] = "lost"
+        self.run_job(*options, status=1)
+        self.stripe.faults.clear()
+        self.assertIn("--overage again", self.run_job(status=1).stderr)
+        self.run_job(*options)
+        paid = metered("emails", 0, late=True, overage=-20)
+        self.add("ada", end="10-02", meterLines=[paid, metered("search.v2", 5)])
+        self.add("ada", end="10-03", meterLines=[metered("emails", 60, overage=21)])
+        self.clock.move(48 * HOUR)
+        self.run_job(*options)
+        self.assertEqual(self.stripe.meters, {"mail": {"ada": 31}, "find": {"ada": 12}})
+        self.assertEqual(self.billed(), {"ada": 4})
+
+    def test_a_meter_without_an_option_waits_for_one(self) -> None:
+        used = [metered("emails", 7), metered("search", 3), metered("prepaid", 2, prepaid=2)]
+        self.add_released("ada", line(5), meterLines=used)
+        self.assertEqual(self.run_job(status=1).stderr.count("no option names"), 2)
+        self.assertIn("no meter 'email'", self.run_job("--meter", "email=mail", status=1).stderr)
+        self.run_job("--meter", "emails=api_usage", status=2)
+        for _ in range(2):
+            self.run_job("--meter", "emails=mail", "--skip-meter", "search")
+        self.assertEqual(self.stripe.meters, {"mail": {"ada": 7}, "find": {}})
+        self.assertEqual(self.billed(), {"ada": 5})
+
+    def test_trials_and_expired_periods_are_neither_billed_nor_refunded(self) -> None:
+        self.add("ada", end="08-01", meterLines=[metered("emails", 50, overage=6)])
+        self.add("ada", end="09-01", meterLines=[metered("emails", 9, overage=4)], status="expired")
+        lines = [metered("emails", 30, plan=plan, overage=20) for plan in ("trial", "pro")]
+        self.add("ada", meterLines=[*lines, metered("emails", -10, late=True, overage=-5)])
+        self.run_job("--overage", "emails=mail", "--skip-plan", "trial", "--skip-expired")
+        self.assertEqual(self.stripe.meters["mail"], {"ada": 19})
+
+    def test_units_that_may_be_free_are_held(self) -> None:
+        self.add("ada", meterLines=[metered("emails", 7)])
+        for more in (["--free", "test"], []):
+            self.assertIn("--free", self.run_job("--meter", "emails=mail", *more, status=1).stderr)
+        self.assertEqual(self.stripe.meters["mail"], {})
+        self.run_job("--meter", "emails=mail", "--bill-held")
+        self.assertEqual(self.stripe.meters["mail"], {"ada": 7})
 
 
 class Units(ScriptCase):
