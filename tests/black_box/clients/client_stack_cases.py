@@ -58,6 +58,12 @@ def guard(cost=None, scopes=SCOPES, workspace="acme", **options):
     return {"check": check} | options
 
 
+def mailing(emails=None, **options):
+    made = guard(workspace="mail", **options)
+    made["check"] |= {"meters": {"emails": emails}} if emails else {}
+    return made
+
+
 def answering(status):
     return {"X-Test-Status": str(status)}
 
@@ -171,6 +177,7 @@ class StackCases(StackSteps):
             "cheaper": [guard(5), guard(2)],
             "free-first": [guard(0), guard()],
             "thrice": [guard(5), guard(2), guard(7)],
+            "metered": [mailing(5, refundOn=SERVER_ERRORS), mailing(), mailing(7)],
             "refund": [guard(refundOn=SERVER_ERRORS)],
             "refund-list": [guard(refundOn=[404, 502])],
             "refund-outer": [guard(refundOn=SERVER_ERRORS), guard(5)],
@@ -206,6 +213,19 @@ class StackCases(StackSteps):
                 self.expect(self.through(stack, key))
                 self.assertEqual(self.spent(key), cost)
                 self.assertEqual(self.sent(key, PAID)[1:], [f"{key.id} {units}" for units in paid])
+
+    def test_a_stack_counts_the_greatest_amount_on_each_meter(self):
+        meters = {"emails": {}, "leads": {"scopes": SCOPES}}
+        path = f"/v1/workspaces/{self.workspace(slug='mail', meters=meters)}/customers/ann"
+        quota = {"kind": "quota", "limit": 100, "window": "never"}
+        limits = {name: quota | {"meter": name} for name in meters}
+        self.expect(self.root.put(path, {"namedLimits": limits}), 201)
+        key = self.key("mail", owner="ann", scopes=SCOPES)
+        self.expect(self.through("metered", key))
+        self.expect(self.through("metered", key, answering(500)), 500)
+        self.wait_for_refunds(key, 2)
+        counted = self.expect(self.root.get(path))["limits"]["namedLimits"]
+        self.assertEqual((counted["emails"]["used"], counted["leads"]["used"]), (7, 1))
 
     def test_a_stack_serves_the_last_unit_of_a_quota(self):
         key = self.payer(1)

@@ -21,7 +21,7 @@ LIBRARY = ROOT / FOLDER
 README = LIBRARY / "README.md"
 PROGRAMS = ROOT / "tests" / "black_box" / "clients" / "drivers" / "typescript"
 MODULES = ROOT / "build" / "client-typescript" / "node_modules"
-PACKED_BYTES_MAX = 37_000  # the licence takes 4 kB
+PACKED_BYTES_MAX = 38_000  # the licence takes 4 kB
 STREAMING_PROGRAM = """
 import { once } from "node:events";
 import express from "express";

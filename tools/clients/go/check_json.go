@@ -35,6 +35,10 @@ func encodeCheck(token string, check *VerifyOptions) []byte {
 	if check.Durable {
 		out = append(out, `,"durable":true`...)
 	}
+	if len(check.Meters) > 0 {
+		meters, _ := json.Marshal(check.Meters) // numbers by name can always be encoded
+		out = append(append(out, `,"meters":`...), meters...)
+	}
 	return append(out, '}')
 }
 

@@ -222,6 +222,10 @@ func (g *Guard) adjusted(r *http.Request, options VerifyOptions) VerifyOptions {
 	if options.Resource != nil {
 		options.Resource = Ptr(*options.Resource)
 	}
+	options.Meters = make(map[string]int64, len(g.Options.Meters))
+	for name, units := range g.Options.Meters {
+		options.Meters[name] = units
+	}
 	g.PerRequest(r, &options)
 	return options
 }

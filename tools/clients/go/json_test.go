@@ -9,6 +9,8 @@ import (
 
 // As the server writes them.
 var usualVerdicts = []string{
+	`{"valid":true,"meters":{"a":3},"namedLimits":{"m":{"limit":5,"remaining":-1,` +
+		`"resetsAt":"2027-02-01T00:00:00.000Z","overage":"unlimited","overageUsed":2}}}`,
 	`{"valid":true,"code":"valid","keyId":"key_1","workspace":"acme","environment":"live",` +
 		`"owner":null,"scopes":["a:b","c"],"metadata":null,` +
 		`"rateLimit":{"limit":10,"remaining":0,"reset":1798803780},"quota":null,"name":"Señal",` +
@@ -94,6 +96,17 @@ func TestUsualLinesAllocateOnlyTheirVerdict(t *testing.T) {
 	}
 }
 
+// Released programs may compare these, which a field with a map or a slice would prevent.
+var _ map[struct {
+	a ChargeKey
+	b ChargeResult
+	c RefundResult
+	d NewPlan
+	e Plan
+	f CustomerLimits
+	g LimitsInForce
+}]bool
+
 // fill sets all fields, so that one which is new in the schema can't be forgotten.
 func fill(value reflect.Value, text string) {
 	switch value.Kind() {
@@ -107,6 +120,8 @@ func fill(value reflect.Value, text string) {
 	case reflect.Slice:
 		value.Set(reflect.MakeSlice(value.Type(), 2, 2))
 		fill(value.Index(0), text)
+	case reflect.Map:
+		value.Set(reflect.ValueOf(map[string]int64{text: 3, "emails": 0}))
 	case reflect.Struct:
 		for i := 0; i < value.NumField(); i++ {
 			fill(value.Field(i), strings.Repeat(text, i+1))

@@ -24,6 +24,7 @@ type passage struct {
 	// The allowed check. Without one, keyID is empty.
 	token, workspace, keyID string
 	paid                    int64 // the greatest cost for this key so far
+	meters                  map[string]int64
 
 	header                    http.Header
 	method, uri, path, remote string
@@ -108,7 +109,7 @@ func (p *passage) lastCheck(token, workspace, keyID string) *passage {
 // headers returns what a check adds to Verify. That is nothing at a lone guard without RefundOn.
 func (p *passage) headers(token string, check *VerifyOptions) (options []Option) {
 	if last := p.lastCheck(token, check.Workspace, ""); last != nil {
-		options = append(options, Paid(last.keyID, last.paid))
+		options = append(options, PaidWithMeters(last.keyID, last.paid, last.meters))
 	}
 	if p.refunds != nil {
 		options = append(options, AskForReceipt())
@@ -121,7 +122,10 @@ func (p *passage) allow(token string, check *VerifyOptions, verdict *Verdict) (h
 	p.token, p.workspace, p.keyID = token, check.Workspace, verdict.KeyID
 	p.key, verdict.Receipt = verdict, ""
 	if last := p.lastCheck(token, p.workspace, p.keyID); last != nil {
-		p.paid = last.paid
+		p.paid, p.meters = last.paid, last.meters
+	}
+	if len(verdict.Meters) > 0 {
+		p.meters = verdict.Meters // which include those that were paid
 	}
 	cost := int64(1)
 	if check.Cost != nil {

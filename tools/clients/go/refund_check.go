@@ -3,6 +3,7 @@ package keyledger
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"strconv"
 	"time"
 )
@@ -21,7 +22,16 @@ const refundTimeoutMin = 5 * time.Second
 // units. If the token belongs to that key, the check takes no rate limit, and spends only what its
 // cost exceeds them.
 func Paid(keyID string, units int64) Option {
-	return func(h http.Header) { h.Set(paidHeader, keyID+" "+strconv.FormatInt(units, 10)) }
+	return PaidWithMeters(keyID, units, nil)
+}
+
+// PaidWithMeters is Paid for a check whose verdict has these Meters.
+func PaidWithMeters(keyID string, units int64, meters map[string]int64) Option {
+	value := keyID + " " + strconv.FormatInt(units, 10)
+	for name, amount := range meters {
+		value += " " + url.QueryEscape(name) + "=" + strconv.FormatInt(amount, 10)
+	}
+	return func(h http.Header) { h.Set(paidHeader, value) }
 }
 
 // AskForReceipt makes Verify return Verdict.Receipt for RefundCheck, if the check spends units.

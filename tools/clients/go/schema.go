@@ -10,15 +10,16 @@ type Resource struct {
 }
 
 type VerifyOptions struct {
-	Workspace   string    `json:"workspace,omitempty"`
-	Environment string    `json:"environment,omitempty"`
-	Scopes      []string  `json:"scopes,omitempty"`
-	Resource    *Resource `json:"resource,omitempty"`
-	IP          string    `json:"ip,omitempty"`
-	Origin      string    `json:"origin,omitempty"`
-	Answer      bool      `json:"answer,omitempty"`
-	Cost        *int64    `json:"cost,omitempty"`
-	Durable     bool      `json:"durable,omitempty"`
+	Workspace   string           `json:"workspace,omitempty"`
+	Environment string           `json:"environment,omitempty"`
+	Scopes      []string         `json:"scopes,omitempty"`
+	Resource    *Resource        `json:"resource,omitempty"`
+	IP          string           `json:"ip,omitempty"`
+	Origin      string           `json:"origin,omitempty"`
+	Answer      bool             `json:"answer,omitempty"`
+	Cost        *int64           `json:"cost,omitempty"`
+	Durable     bool             `json:"durable,omitempty"`
+	Meters      map[string]int64 `json:"meters,omitempty"`
 }
 
 type Descendant struct {
@@ -65,19 +66,59 @@ type CustomerQuotaPatch struct {
 	Lease     bool   `json:"lease,omitempty"`
 }
 
+type KeyNamedLimits struct {
+	Kind        string     `json:"kind,omitempty"`
+	Meter       string     `json:"meter,omitempty"`
+	Limit       *int64     `json:"limit,omitempty"`
+	Window      string     `json:"window,omitempty"`
+	Per         string     `json:"per,omitempty"`
+	Except      []string   `json:"except,omitempty"`
+	TimeZone    string     `json:"timeZone,omitempty"`
+	Anchor      any        `json:"anchor,omitempty"`
+	Overdraft   *int64     `json:"overdraft,omitempty"`
+	Overage     any        `json:"overage,omitempty"`
+	Used        int64      `json:"used,omitempty"`
+	Remaining   int64      `json:"remaining,omitempty"`
+	Credits     int64      `json:"credits,omitempty"`
+	OverageUsed int64      `json:"overageUsed,omitempty"`
+	ResetsAt    *time.Time `json:"resetsAt,omitempty"`
+}
+
+type NamedLimitInForce struct {
+	Kind        string     `json:"kind"`
+	Meter       string     `json:"meter"`
+	Limit       int64      `json:"limit"`
+	Window      string     `json:"window"`
+	Per         string     `json:"per,omitempty"`
+	Except      []string   `json:"except,omitempty"`
+	TimeZone    string     `json:"timeZone,omitempty"`
+	Anchor      any        `json:"anchor,omitempty"`
+	Overdraft   *int64     `json:"overdraft,omitempty"`
+	Overage     any        `json:"overage,omitempty"`
+	Used        int64      `json:"used,omitempty"`
+	Remaining   int64      `json:"remaining,omitempty"`
+	Credits     int64      `json:"credits,omitempty"`
+	OverageUsed int64      `json:"overageUsed,omitempty"`
+	ResetsAt    *time.Time `json:"resetsAt,omitempty"`
+}
+
 type LimitsInForce struct {
-	RateLimit     *RateLimit  `json:"rateLimit,omitempty"`
-	RateLimitFrom string      `json:"rateLimitFrom,omitempty"`
-	KeyRateLimit  *RateLimit  `json:"keyRateLimit,omitempty"`
-	Quota         *QuotaState `json:"quota,omitempty"`
-	QuotaFrom     string      `json:"quotaFrom,omitempty"`
-	PlanRevision  int64       `json:"planRevision"`
+	RateLimit     *RateLimit                    `json:"rateLimit,omitempty"`
+	RateLimitFrom string                        `json:"rateLimitFrom,omitempty"`
+	KeyRateLimit  *RateLimit                    `json:"keyRateLimit,omitempty"`
+	Quota         *QuotaState                   `json:"quota,omitempty"`
+	QuotaFrom     string                        `json:"quotaFrom,omitempty"`
+	NamedLimits   *map[string]NamedLimitInForce `json:"namedLimits,omitempty"`
+	MeterCredits  *map[string]int64             `json:"meterCredits,omitempty"`
+	Scopes        *[]string                     `json:"scopes,omitempty"`
+	PlanRevision  int64                         `json:"planRevision"`
 }
 
 type QuotaShare struct {
-	Used    int64 `json:"used"`
-	Total   int64 `json:"total"`
-	Percent int64 `json:"percent"`
+	Used      int64  `json:"used"`
+	Total     int64  `json:"total"`
+	Percent   int64  `json:"percent"`
+	LimitName string `json:"limitName,omitempty"`
 }
 
 type KeyHealthRefusal struct {
@@ -125,53 +166,55 @@ type DerivedToken struct {
 }
 
 type Key struct {
-	ID                 string              `json:"id"`
-	Workspace          string              `json:"workspace"`
-	Name               string              `json:"name,omitempty"`
-	Environment        string              `json:"environment"`
-	Hint               string              `json:"hint,omitempty"`
-	Descendants        *KeyDescendants     `json:"descendants,omitempty"`
-	OldHash            string              `json:"oldHash,omitempty"`
-	Scopes             []string            `json:"scopes"`
-	Resource           *Resource           `json:"resource,omitempty"`
-	Owner              string              `json:"owner,omitempty"`
-	Metadata           map[string]any      `json:"metadata,omitempty"`
-	Status             string              `json:"status"`
-	CreatedAt          time.Time           `json:"createdAt"`
-	NotBefore          *time.Time          `json:"notBefore,omitempty"`
-	ExpiresAt          *time.Time          `json:"expiresAt,omitempty"`
-	RotatedAt          *time.Time          `json:"rotatedAt,omitempty"`
-	SuspendedAt        *time.Time          `json:"suspendedAt,omitempty"`
-	SuspendedFor       string              `json:"suspendedFor,omitempty"`
-	RevokedAt          *time.Time          `json:"revokedAt,omitempty"`
-	LastUsedAt         *time.Time          `json:"lastUsedAt,omitempty"`
-	UsesAsOf           *time.Time          `json:"usesAsOf,omitempty"`
-	RateLimit          *RateLimit          `json:"rateLimit,omitempty"`
-	Quota              *QuotaState         `json:"quota,omitempty"`
-	Plan               string              `json:"plan,omitempty"`
-	CustomerSince      string              `json:"customerSince,omitempty"`
-	ClosedAt           string              `json:"closedAt,omitempty"`
-	BillingAnchor      string              `json:"billingAnchor,omitempty"`
-	QuotaOverride      *CustomerQuotaPatch `json:"quotaOverride,omitempty"`
-	NextPlan           string              `json:"nextPlan,omitempty"`
-	NextPlanAt         *time.Time          `json:"nextPlanAt,omitempty"`
-	Limits             *LimitsInForce      `json:"limits,omitempty"`
-	AllowedIPs         []string            `json:"allowedIps"`
-	AllowedOrigins     []string            `json:"allowedOrigins,omitempty"`
-	Account            string              `json:"account,omitempty"`
-	Health             *KeyHealth          `json:"health,omitempty"`
-	AccountExpiredAt   *time.Time          `json:"accountExpiredAt,omitempty"`
-	LimitedTo          []string            `json:"limitedTo,omitempty"`
-	AccountClosedAt    *time.Time          `json:"accountClosedAt,omitempty"`
-	AccountSuspendedAt *time.Time          `json:"accountSuspendedAt,omitempty"`
-	Origin             string              `json:"origin,omitempty"`
-	Role               string              `json:"role,omitempty"`
-	Trust              *WorkloadTrust      `json:"trust,omitempty"`
-	Secrets            []Secret            `json:"secrets"`
-	Revision           int64               `json:"revision"`
-	Seq                int64               `json:"seq"`
-	Customer           *CheckedCustomer    `json:"customer,omitempty"`
-	Derived            *DerivedToken       `json:"derived,omitempty"`
+	ID                 string                    `json:"id"`
+	Workspace          string                    `json:"workspace"`
+	Name               string                    `json:"name,omitempty"`
+	Environment        string                    `json:"environment"`
+	Hint               string                    `json:"hint,omitempty"`
+	Descendants        *KeyDescendants           `json:"descendants,omitempty"`
+	OldHash            string                    `json:"oldHash,omitempty"`
+	Scopes             []string                  `json:"scopes"`
+	Resource           *Resource                 `json:"resource,omitempty"`
+	Owner              string                    `json:"owner,omitempty"`
+	Metadata           map[string]any            `json:"metadata,omitempty"`
+	Status             string                    `json:"status"`
+	CreatedAt          time.Time                 `json:"createdAt"`
+	NotBefore          *time.Time                `json:"notBefore,omitempty"`
+	ExpiresAt          *time.Time                `json:"expiresAt,omitempty"`
+	RotatedAt          *time.Time                `json:"rotatedAt,omitempty"`
+	SuspendedAt        *time.Time                `json:"suspendedAt,omitempty"`
+	SuspendedFor       string                    `json:"suspendedFor,omitempty"`
+	RevokedAt          *time.Time                `json:"revokedAt,omitempty"`
+	LastUsedAt         *time.Time                `json:"lastUsedAt,omitempty"`
+	UsesAsOf           *time.Time                `json:"usesAsOf,omitempty"`
+	RateLimit          *RateLimit                `json:"rateLimit,omitempty"`
+	Quota              *QuotaState               `json:"quota,omitempty"`
+	Plan               string                    `json:"plan,omitempty"`
+	CustomerSince      string                    `json:"customerSince,omitempty"`
+	ClosedAt           string                    `json:"closedAt,omitempty"`
+	BillingAnchor      string                    `json:"billingAnchor,omitempty"`
+	QuotaOverride      *CustomerQuotaPatch       `json:"quotaOverride,omitempty"`
+	NextPlan           string                    `json:"nextPlan,omitempty"`
+	NextPlanAt         *time.Time                `json:"nextPlanAt,omitempty"`
+	NamedLimits        map[string]KeyNamedLimits `json:"namedLimits,omitempty"`
+	OverageCaps        map[string]*int64         `json:"overageCaps,omitempty"`
+	Limits             *LimitsInForce            `json:"limits,omitempty"`
+	AllowedIPs         []string                  `json:"allowedIps"`
+	AllowedOrigins     []string                  `json:"allowedOrigins,omitempty"`
+	Account            string                    `json:"account,omitempty"`
+	Health             *KeyHealth                `json:"health,omitempty"`
+	AccountExpiredAt   *time.Time                `json:"accountExpiredAt,omitempty"`
+	LimitedTo          []string                  `json:"limitedTo,omitempty"`
+	AccountClosedAt    *time.Time                `json:"accountClosedAt,omitempty"`
+	AccountSuspendedAt *time.Time                `json:"accountSuspendedAt,omitempty"`
+	Origin             string                    `json:"origin,omitempty"`
+	Role               string                    `json:"role,omitempty"`
+	Trust              *WorkloadTrust            `json:"trust,omitempty"`
+	Secrets            []Secret                  `json:"secrets"`
+	Revision           int64                     `json:"revision"`
+	Seq                int64                     `json:"seq"`
+	Customer           *CheckedCustomer          `json:"customer,omitempty"`
+	Derived            *DerivedToken             `json:"derived,omitempty"`
 }
 
 type KeyAndToken struct {
@@ -234,9 +277,10 @@ type CreateAccount struct {
 }
 
 type ChargeKey struct {
-	Cost   int64  `json:"cost"`
-	Reason string `json:"reason,omitempty"`
-	Force  bool   `json:"force,omitempty"`
+	Cost   int64             `json:"cost"`
+	Meters *map[string]int64 `json:"meters,omitempty"`
+	Reason string            `json:"reason,omitempty"`
+	Force  bool              `json:"force,omitempty"`
 }
 
 type ChargedAccount struct {
@@ -244,15 +288,27 @@ type ChargedAccount struct {
 	Quota *QuotaState `json:"quota,omitempty"`
 }
 
+type NamedLimitState struct {
+	Limit       int64      `json:"limit"`
+	Remaining   int64      `json:"remaining"`
+	ResetsAt    *time.Time `json:"resetsAt,omitempty"`
+	Credits     int64      `json:"credits,omitempty"`
+	Overage     any        `json:"overage,omitempty"`
+	OverageUsed int64      `json:"overageUsed,omitempty"`
+}
+
 type ChargeResult struct {
-	KeyID   string          `json:"keyId"`
-	Cost    int64           `json:"cost"`
-	Quota   *QuotaState     `json:"quota,omitempty"`
-	Account *ChargedAccount `json:"account,omitempty"`
+	KeyID       string                      `json:"keyId"`
+	Cost        int64                       `json:"cost"`
+	Quota       *QuotaState                 `json:"quota,omitempty"`
+	Account     *ChargedAccount             `json:"account,omitempty"`
+	Meters      *map[string]int64           `json:"meters,omitempty"`
+	NamedLimits *map[string]NamedLimitState `json:"namedLimits,omitempty"`
 }
 
 type CreditKey struct {
 	Units  int64  `json:"units"`
+	Meter  string `json:"meter,omitempty"`
 	Reason string `json:"reason,omitempty"`
 	Force  bool   `json:"force,omitempty"`
 }
@@ -264,11 +320,26 @@ type RefundedAccount struct {
 }
 
 type RefundResult struct {
-	KeyID    string           `json:"keyId"`
-	Cost     int64            `json:"cost"`
-	Refunded int64            `json:"refunded"`
-	Quota    *QuotaState      `json:"quota,omitempty"`
-	Account  *RefundedAccount `json:"account,omitempty"`
+	KeyID       string                      `json:"keyId"`
+	Cost        int64                       `json:"cost"`
+	Refunded    int64                       `json:"refunded"`
+	Quota       *QuotaState                 `json:"quota,omitempty"`
+	Account     *RefundedAccount            `json:"account,omitempty"`
+	Meters      *map[string]int64           `json:"meters,omitempty"`
+	NamedLimits *map[string]NamedLimitState `json:"namedLimits,omitempty"`
+}
+
+type NamedLimit struct {
+	Kind      string   `json:"kind"`
+	Meter     string   `json:"meter"`
+	Limit     int64    `json:"limit"`
+	Window    string   `json:"window"`
+	Per       string   `json:"per,omitempty"`
+	Except    []string `json:"except,omitempty"`
+	TimeZone  string   `json:"timeZone,omitempty"`
+	Anchor    any      `json:"anchor,omitempty"`
+	Overdraft *int64   `json:"overdraft,omitempty"`
+	Overage   any      `json:"overage,omitempty"`
 }
 
 type PlanUsers struct {
@@ -277,27 +348,31 @@ type PlanUsers struct {
 }
 
 type Plan struct {
-	Slug         string     `json:"slug"`
-	Workspace    string     `json:"workspace"`
-	Name         string     `json:"name"`
-	RateLimit    *RateLimit `json:"rateLimit,omitempty"`
-	KeyRateLimit *RateLimit `json:"keyRateLimit,omitempty"`
-	Quota        *Quota     `json:"quota,omitempty"`
-	UsedBy       *PlanUsers `json:"usedBy,omitempty"`
-	Revision     int64      `json:"revision"`
-	Seq          int64      `json:"seq"`
-	CreatedAt    time.Time  `json:"createdAt"`
-	ChangedAt    time.Time  `json:"changedAt"`
+	Slug         string                 `json:"slug"`
+	Workspace    string                 `json:"workspace"`
+	Name         string                 `json:"name"`
+	RateLimit    *RateLimit             `json:"rateLimit,omitempty"`
+	KeyRateLimit *RateLimit             `json:"keyRateLimit,omitempty"`
+	Quota        *Quota                 `json:"quota,omitempty"`
+	NamedLimits  *map[string]NamedLimit `json:"namedLimits,omitempty"`
+	Scopes       *[]string              `json:"scopes,omitempty"`
+	UsedBy       *PlanUsers             `json:"usedBy,omitempty"`
+	Revision     int64                  `json:"revision"`
+	Seq          int64                  `json:"seq"`
+	CreatedAt    time.Time              `json:"createdAt"`
+	ChangedAt    time.Time              `json:"changedAt"`
 }
 
 type NewPlan struct {
-	Slug         string     `json:"slug"`
-	Name         string     `json:"name,omitempty"`
-	RateLimit    *RateLimit `json:"rateLimit,omitempty"`
-	KeyRateLimit *RateLimit `json:"keyRateLimit,omitempty"`
-	Quota        *Quota     `json:"quota,omitempty"`
-	Reason       string     `json:"reason,omitempty"`
-	Force        bool       `json:"force,omitempty"`
+	Slug         string                 `json:"slug"`
+	Name         string                 `json:"name,omitempty"`
+	RateLimit    *RateLimit             `json:"rateLimit,omitempty"`
+	KeyRateLimit *RateLimit             `json:"keyRateLimit,omitempty"`
+	Quota        *Quota                 `json:"quota,omitempty"`
+	NamedLimits  *map[string]NamedLimit `json:"namedLimits,omitempty"`
+	Scopes       *[]string              `json:"scopes,omitempty"`
+	Reason       string                 `json:"reason,omitempty"`
+	Force        bool                   `json:"force,omitempty"`
 }
 
 type FoundKeysItemsItem struct {
@@ -344,6 +419,7 @@ type RefusalCause struct {
 	Values           []string       `json:"values"`
 	RateLimit        *RateLimit     `json:"rateLimit,omitempty"`
 	AccountRateLimit *RateLimit     `json:"accountRateLimit,omitempty"`
+	Exceeded         string         `json:"exceeded,omitempty"`
 	Quota            *RefusingQuota `json:"quota,omitempty"`
 	Heaviest         *HeaviestKey   `json:"heaviest,omitempty"`
 }
@@ -471,10 +547,11 @@ type PortalBrand struct {
 }
 
 type PortalSettings struct {
-	Origins  []string     `json:"origins,omitempty"`
-	Texts    *PortalTexts `json:"texts,omitempty"`
-	MaxGrace string       `json:"maxGrace,omitempty"`
-	Brand    *PortalBrand `json:"brand,omitempty"`
+	Origins    []string     `json:"origins,omitempty"`
+	Texts      *PortalTexts `json:"texts,omitempty"`
+	MaxGrace   string       `json:"maxGrace,omitempty"`
+	Statements bool         `json:"statements,omitempty"`
+	Brand      *PortalBrand `json:"brand,omitempty"`
 }
 
 type ProblemErrorsItem struct {
@@ -498,10 +575,26 @@ type Problem struct {
 	Errors    []ProblemErrorsItem `json:"errors,omitempty"`
 }
 
+type NamedLimitPatch struct {
+	Kind      string   `json:"kind,omitempty"`
+	Meter     string   `json:"meter,omitempty"`
+	Limit     *int64   `json:"limit,omitempty"`
+	Window    string   `json:"window,omitempty"`
+	Per       string   `json:"per,omitempty"`
+	Except    []string `json:"except,omitempty"`
+	TimeZone  string   `json:"timeZone,omitempty"`
+	Anchor    any      `json:"anchor,omitempty"`
+	Overdraft *int64   `json:"overdraft,omitempty"`
+	Overage   any      `json:"overage,omitempty"`
+}
+
 type CustomerLimits struct {
-	RateLimit    *RateLimit  `json:"rateLimit,omitempty"`
-	KeyRateLimit *RateLimit  `json:"keyRateLimit,omitempty"`
-	Quota        *QuotaState `json:"quota,omitempty"`
+	RateLimit    *RateLimit                    `json:"rateLimit,omitempty"`
+	KeyRateLimit *RateLimit                    `json:"keyRateLimit,omitempty"`
+	Quota        *QuotaState                   `json:"quota,omitempty"`
+	NamedLimits  *map[string]NamedLimitInForce `json:"namedLimits,omitempty"`
+	MeterCredits *map[string]int64             `json:"meterCredits,omitempty"`
+	Scopes       *[]string                     `json:"scopes,omitempty"`
 }
 
 type BillingPeriod struct {
@@ -510,25 +603,27 @@ type BillingPeriod struct {
 }
 
 type Customer struct {
-	ID            string              `json:"id"`
-	Owner         string              `json:"owner,omitempty"`
-	Name          string              `json:"name,omitempty"`
-	Status        string              `json:"status"`
-	Plan          string              `json:"plan,omitempty"`
-	NextPlan      string              `json:"nextPlan,omitempty"`
-	NextPlanAt    *time.Time          `json:"nextPlanAt,omitempty"`
-	BillingAnchor string              `json:"billingAnchor,omitempty"`
-	Quota         *CustomerQuotaPatch `json:"quota,omitempty"`
-	RateLimit     *RateLimit          `json:"rateLimit,omitempty"`
-	Metadata      map[string]any      `json:"metadata,omitempty"`
-	ExpiresAt     *time.Time          `json:"expiresAt,omitempty"`
-	Limits        CustomerLimits      `json:"limits"`
-	Period        BillingPeriod       `json:"period"`
-	CreatedAt     time.Time           `json:"createdAt"`
-	SuspendedAt   *time.Time          `json:"suspendedAt,omitempty"`
-	ClosedAt      *time.Time          `json:"closedAt,omitempty"`
-	Health        *KeyHealth          `json:"health,omitempty"`
-	Revision      int64               `json:"revision"`
+	ID            string                      `json:"id"`
+	Owner         string                      `json:"owner,omitempty"`
+	Name          string                      `json:"name,omitempty"`
+	Status        string                      `json:"status"`
+	Plan          string                      `json:"plan,omitempty"`
+	NextPlan      string                      `json:"nextPlan,omitempty"`
+	NextPlanAt    *time.Time                  `json:"nextPlanAt,omitempty"`
+	BillingAnchor string                      `json:"billingAnchor,omitempty"`
+	Quota         *CustomerQuotaPatch         `json:"quota,omitempty"`
+	RateLimit     *RateLimit                  `json:"rateLimit,omitempty"`
+	NamedLimits   map[string]*NamedLimitPatch `json:"namedLimits,omitempty"`
+	OverageCaps   map[string]*int64           `json:"overageCaps,omitempty"`
+	Metadata      map[string]any              `json:"metadata,omitempty"`
+	ExpiresAt     *time.Time                  `json:"expiresAt,omitempty"`
+	Limits        CustomerLimits              `json:"limits"`
+	Period        BillingPeriod               `json:"period"`
+	CreatedAt     time.Time                   `json:"createdAt"`
+	SuspendedAt   *time.Time                  `json:"suspendedAt,omitempty"`
+	ClosedAt      *time.Time                  `json:"closedAt,omitempty"`
+	Health        *KeyHealth                  `json:"health,omitempty"`
+	Revision      int64                       `json:"revision"`
 }
 
 type RateLimitPatch struct {
@@ -537,17 +632,19 @@ type RateLimitPatch struct {
 }
 
 type CustomerPatch struct {
-	Name          string              `json:"name,omitempty"`
-	Plan          string              `json:"plan,omitempty"`
-	NextPlan      string              `json:"nextPlan,omitempty"`
-	BillingAnchor string              `json:"billingAnchor,omitempty"`
-	Quota         *CustomerQuotaPatch `json:"quota,omitempty"`
-	RateLimit     *RateLimitPatch     `json:"rateLimit,omitempty"`
-	Metadata      map[string]any      `json:"metadata,omitempty"`
-	ExpiresAt     string              `json:"expiresAt,omitempty"`
-	Reason        string              `json:"reason,omitempty"`
-	Force         bool                `json:"force,omitempty"`
-	Revision      int64               `json:"revision,omitempty"`
+	Name          string                      `json:"name,omitempty"`
+	Plan          string                      `json:"plan,omitempty"`
+	NextPlan      string                      `json:"nextPlan,omitempty"`
+	BillingAnchor string                      `json:"billingAnchor,omitempty"`
+	Quota         *CustomerQuotaPatch         `json:"quota,omitempty"`
+	RateLimit     *RateLimitPatch             `json:"rateLimit,omitempty"`
+	NamedLimits   map[string]*NamedLimitPatch `json:"namedLimits,omitempty"`
+	OverageCaps   map[string]*int64           `json:"overageCaps,omitempty"`
+	Metadata      map[string]any              `json:"metadata,omitempty"`
+	ExpiresAt     string                      `json:"expiresAt,omitempty"`
+	Reason        string                      `json:"reason,omitempty"`
+	Force         bool                        `json:"force,omitempty"`
+	Revision      int64                       `json:"revision,omitempty"`
 }
 
 type StatementPlan struct {
@@ -571,37 +668,58 @@ type StatementLine struct {
 	Overage     int64  `json:"overage"`
 }
 
+type StatementMeter struct {
+	Cost        int64 `json:"cost"`
+	FromPlan    int64 `json:"fromPlan"`
+	FromCredits int64 `json:"fromCredits"`
+	Overage     int64 `json:"overage"`
+	Adjustments int64 `json:"adjustments,omitempty"`
+}
+
+type StatementMeterLine struct {
+	Meter       string `json:"meter"`
+	Plan        string `json:"plan,omitempty"`
+	Adjustment  bool   `json:"adjustment"`
+	Cost        int64  `json:"cost"`
+	FromPlan    int64  `json:"fromPlan"`
+	FromCredits int64  `json:"fromCredits"`
+	Overage     int64  `json:"overage"`
+}
+
 type Statement struct {
-	ID                       string           `json:"id"`
-	Customer                 string           `json:"customer"`
-	Owner                    string           `json:"owner,omitempty"`
-	Name                     string           `json:"name,omitempty"`
-	Plan                     string           `json:"plan,omitempty"`
-	From                     time.Time        `json:"from"`
-	Until                    time.Time        `json:"until"`
-	TimeZone                 string           `json:"timeZone"`
-	Included                 int64            `json:"included,omitempty"`
-	Allowed                  int64            `json:"allowed"`
-	Cost                     int64            `json:"cost"`
-	Credits                  int64            `json:"credits"`
-	Refunded                 int64            `json:"refunded"`
-	Adjustments              int64            `json:"adjustments"`
-	Excess                   int64            `json:"excess"`
-	Environments             map[string]int64 `json:"environments"`
-	AdjustmentsByEnvironment map[string]int64 `json:"adjustmentsByEnvironment"`
-	Gaps                     []UsageGapPeriod `json:"gaps"`
-	Final                    bool             `json:"final"`
-	FromPlan                 *int64           `json:"fromPlan,omitempty"`
-	FromCredits              *int64           `json:"fromCredits,omitempty"`
-	Overage                  *int64           `json:"overage,omitempty"`
-	Status                   string           `json:"status,omitempty"`
-	Plans                    []StatementPlan  `json:"plans,omitempty"`
-	Lines                    []StatementLine  `json:"lines,omitempty"`
+	ID                       string                    `json:"id"`
+	Customer                 string                    `json:"customer"`
+	Owner                    string                    `json:"owner,omitempty"`
+	Name                     string                    `json:"name,omitempty"`
+	Plan                     string                    `json:"plan,omitempty"`
+	From                     time.Time                 `json:"from"`
+	Until                    time.Time                 `json:"until"`
+	TimeZone                 string                    `json:"timeZone"`
+	Included                 int64                     `json:"included,omitempty"`
+	Allowed                  int64                     `json:"allowed"`
+	Cost                     int64                     `json:"cost"`
+	Credits                  int64                     `json:"credits"`
+	Refunded                 int64                     `json:"refunded"`
+	Adjustments              int64                     `json:"adjustments"`
+	Excess                   int64                     `json:"excess"`
+	Environments             map[string]int64          `json:"environments"`
+	AdjustmentsByEnvironment map[string]int64          `json:"adjustmentsByEnvironment"`
+	Gaps                     []UsageGapPeriod          `json:"gaps"`
+	Final                    bool                      `json:"final"`
+	FromPlan                 *int64                    `json:"fromPlan,omitempty"`
+	FromCredits              *int64                    `json:"fromCredits,omitempty"`
+	Overage                  *int64                    `json:"overage,omitempty"`
+	Status                   string                    `json:"status,omitempty"`
+	Plans                    []StatementPlan           `json:"plans,omitempty"`
+	Lines                    []StatementLine           `json:"lines,omitempty"`
+	Meters                   map[string]StatementMeter `json:"meters,omitempty"`
+	MeterLines               []StatementMeterLine      `json:"meterLines,omitempty"`
 }
 
 type StatementList struct {
 	Items        []Statement `json:"items"`
 	Environments []string    `json:"environments"`
+	Meters       []string    `json:"meters,omitempty"`
 	EndedUntil   *time.Time  `json:"endedUntil,omitempty"`
 	Seq          int64       `json:"seq"`
 	Count        int64       `json:"count"`
@@ -626,24 +744,26 @@ type VerifyAnswer struct {
 }
 
 type Verdict struct {
-	Valid              bool             `json:"valid"`
-	Code               string           `json:"code"`
-	KeyID              string           `json:"keyId,omitempty"`
-	MissingScopes      []string         `json:"missingScopes,omitempty"`
-	RateLimit          *RateLimitState  `json:"rateLimit,omitempty"`
-	Quota              *QuotaState      `json:"quota,omitempty"`
-	Account            *AccountLimits   `json:"account,omitempty"`
-	Exceeded           string           `json:"exceeded,omitempty"`
-	UnknownEnvironment bool             `json:"unknownEnvironment,omitempty"`
-	Name               string           `json:"name,omitempty"`
-	ExpiresAt          *time.Time       `json:"expiresAt,omitempty"`
-	Answer             *VerifyAnswer    `json:"answer,omitempty"`
-	Customer           *CheckedCustomer `json:"customer,omitempty"`
-	Derived            *DerivedToken    `json:"derived,omitempty"`
-	Workspace          string           `json:"workspace,omitempty"`
-	Environment        string           `json:"environment,omitempty"`
-	Owner              string           `json:"owner,omitempty"`
-	Scopes             []string         `json:"scopes,omitempty"`
-	Metadata           map[string]any   `json:"metadata,omitempty"`
-	Receipt            string           `json:"receipt,omitempty"`
+	Valid              bool                       `json:"valid"`
+	Code               string                     `json:"code"`
+	KeyID              string                     `json:"keyId,omitempty"`
+	MissingScopes      []string                   `json:"missingScopes,omitempty"`
+	RateLimit          *RateLimitState            `json:"rateLimit,omitempty"`
+	Quota              *QuotaState                `json:"quota,omitempty"`
+	Account            *AccountLimits             `json:"account,omitempty"`
+	Exceeded           string                     `json:"exceeded,omitempty"`
+	UnknownEnvironment bool                       `json:"unknownEnvironment,omitempty"`
+	Name               string                     `json:"name,omitempty"`
+	ExpiresAt          *time.Time                 `json:"expiresAt,omitempty"`
+	Answer             *VerifyAnswer              `json:"answer,omitempty"`
+	Customer           *CheckedCustomer           `json:"customer,omitempty"`
+	Derived            *DerivedToken              `json:"derived,omitempty"`
+	NamedLimits        map[string]NamedLimitState `json:"namedLimits,omitempty"`
+	Workspace          string                     `json:"workspace,omitempty"`
+	Environment        string                     `json:"environment,omitempty"`
+	Owner              string                     `json:"owner,omitempty"`
+	Scopes             []string                   `json:"scopes,omitempty"`
+	Metadata           map[string]any             `json:"metadata,omitempty"`
+	Receipt            string                     `json:"receipt,omitempty"`
+	Meters             map[string]int64           `json:"meters,omitempty"`
 }

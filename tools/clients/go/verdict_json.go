@@ -103,6 +103,10 @@ func (r *jsonReader) verdict(v *Verdict) {
 			if present(r, &v.Customer) {
 				r.customer(v.Customer)
 			}
+		case "meters":
+			readMap(r, &v.Meters, r.int)
+		case "namedLimits":
+			readMap(r, &v.NamedLimits, r.namedLimit)
 		case "answer":
 			if present(r, &v.Answer) {
 				r.answer(v.Answer)
@@ -111,6 +115,33 @@ func (r *jsonReader) verdict(v *Verdict) {
 			r.delegate(v)
 		}
 	})
+}
+
+func readMap[Value any](r *jsonReader, values *map[string]Value, read func() Value) {
+	if *values == nil {
+		*values = map[string]Value{}
+	}
+	r.object(func(name string) { (*values)[name] = read() })
+}
+
+func (r *jsonReader) namedLimit() (v NamedLimitState) {
+	r.object(func(name string) {
+		switch name {
+		case "limit":
+			v.Limit = r.int()
+		case "remaining":
+			v.Remaining = r.int()
+		case "overageUsed":
+			v.OverageUsed = r.int()
+		case "resetsAt":
+			if present(r, &v.ResetsAt) {
+				r.time(v.ResetsAt)
+			}
+		default:
+			r.delegate(&v)
+		}
+	})
+	return v
 }
 
 func (r *jsonReader) metadata(metadata *map[string]any, parent any) {

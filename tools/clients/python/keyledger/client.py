@@ -43,16 +43,18 @@ VERIFY_OPTIONS = frozenset(schema.VerifyOptions.__annotations__)
 VERIFY_FIELDS = VERIFY_OPTIONS | {"token"}
 Verdict = schema.VerifyAllowed | schema.VerifyDenied
 Result = TypeVar("Result")
+# A key's ID, the cost that it has paid, and the `meters` of that verdict if it has any.
+Paid = tuple[str, int] | tuple[str, int, Mapping[str, int]]
 REFUND_SECONDS_MIN = 5.0  # the server waits up to 1.5 s for a check to be recorded
 # Carries a guard's `paid` to `call`. A program's own `verify` or `call` may lie in between, and
 # even one that takes any keyword may fail on a new one, or put it in the body.
-GUARD_PAID = contextvars.ContextVar[tuple[str, int] | None]("keyledger.paid", default=None)
+GUARD_PAID = contextvars.ContextVar[Paid | None]("keyledger.paid", default=None)
 
 
 class CheckOptions(schema.VerifyOptions, total=False):
     """With the options of `verify` that are sent as headers."""
 
-    paid: tuple[str, int] | None
+    paid: Paid | None
     receipt: bool
 
 
@@ -94,14 +96,33 @@ def _is_plain_key(key: object) -> bool:
     return isinstance(key, str) and bool(PLAIN_KEY.fullmatch(key))
 
 
-def _check_headers(paid: tuple[str, int] | None, receipt: bool) -> dict[str, str]:
+def _check_headers(paid: Paid | None, receipt: bool) -> dict[str, str]:
     headers = {RECEIPT_HEADER: "true"} if receipt else {}
     match paid:
         case None:
             return headers
         case (key_id, units) if _is_plain_key(key_id) and type(units) is int and units >= 0:
             return {PAID_HEADER: f"{key_id} {units}", **headers}
+        case (key_id, units, Mapping() as meters):
+            headers = _check_headers((key_id, units), receipt)
+            for name, amount in meters.items():
+                headers[PAID_HEADER] += f" {quote(name)}={amount:d}"
+            return headers
     raise ValueError("paid must be a key's ID and a number of units")
+
+
+def _options(reason: str | None, idempotency_key: str | None, meters: object) -> dict[str, Any]:
+    """A program's own `charge` or `refund` may not know `meters`."""
+    options = {"reason": reason, "idempotency_key": idempotency_key}
+    return options if meters is None else {**options, "meters": meters}
+
+
+def _amounts(
+    cost: int | None, meters: Mapping[str, int] | None, reason: str | None
+) -> dict[str, Any]:
+    if meters is None:
+        return {"cost": cost, "reason": reason}
+    return {"cost": cost or 0, "meters": dict(meters), "reason": reason}
 
 
 def _fit_in_item(headers: Mapping[str, str]) -> bool:
@@ -414,7 +435,7 @@ class Keyledger:
         token: str,
         *,
         idempotency_key: str | None = None,
-        paid: tuple[str, int] | None = None,
+        paid: Paid | None = None,
         receipt: bool = False,
         **options: Unpack[schema.VerifyOptions],
     ) -> Verdict:
@@ -422,6 +443,7 @@ class Keyledger:
 
         `paid` is the key's ID and the cost of an allowed check that this request has already
         passed. This check then takes no rate limit, and spends only what it costs beyond that.
+        If that verdict has `meters`, they are the third item.
         With `receipt`, a verdict that spent units has a `receipt` for `refund_check`.
         """
         body = {"token": token, **options}
@@ -616,66 +638,73 @@ class Keyledger:
         owner: str,
         units: int,
         *,
+        meter: str | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> schema.Customer:
         """Tops up their quota without changing its limit. Negative units undo a credit."""
         path, body = customer_path(workspace, owner, ":credit"), {"units": units, "reason": reason}
+        if meter is not None:
+            body["meter"] = meter
         return cast(schema.Customer, self._object("POST", path, body, idempotency_key))
 
     def charge_customer(
         self,
         workspace: str,
         owner: str,
-        cost: int,
+        cost: int | None = None,
         *,
+        meters: Mapping[str, int] | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> schema.ChargeResult:
         """Bills `cost` for work already done, even beyond their quota."""
-        path, body = customer_path(workspace, owner, ":charge"), {"cost": cost, "reason": reason}
+        path, body = customer_path(workspace, owner, ":charge"), _amounts(cost, meters, reason)
         return cast(schema.ChargeResult, self._object("POST", path, body, idempotency_key))
 
     def charge_customer_async(
         self,
         workspace: str,
         owner: str,
-        cost: int,
+        cost: int | None = None,
         *,
+        meters: Mapping[str, int] | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> asyncio.Future[schema.ChargeResult]:
         """Like `charge_async`, it goes on if the caller is cancelled."""
-        options = {"reason": reason, "idempotency_key": idempotency_key}
+        options = _options(reason, idempotency_key, meters)
         charge = functools.partial(self.charge_customer, workspace, owner, cost, **options)
-        return self._uncancelled(charge, f"charge {cost} to {owner!r}")
+        return self._uncancelled(charge, f"charge {meters or cost} to {owner!r}")
 
     def refund_customer(
         self,
         workspace: str,
         owner: str,
-        cost: int,
+        cost: int | None = None,
         *,
+        meters: Mapping[str, int] | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> schema.RefundResult:
         """Takes up to `cost` off their bill; `refunded` in the result says how much."""
-        path, body = customer_path(workspace, owner, ":refund"), {"cost": cost, "reason": reason}
+        path, body = customer_path(workspace, owner, ":refund"), _amounts(cost, meters, reason)
         return cast(schema.RefundResult, self._object("POST", path, body, idempotency_key))
 
     def refund_customer_async(
         self,
         workspace: str,
         owner: str,
-        cost: int,
+        cost: int | None = None,
         *,
+        meters: Mapping[str, int] | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> asyncio.Future[schema.RefundResult]:
         """Like `refund_async`, it goes on if the caller is cancelled."""
-        options = {"reason": reason, "idempotency_key": idempotency_key}
+        options = _options(reason, idempotency_key, meters)
         refund = functools.partial(self.refund_customer, workspace, owner, cost, **options)
-        return self._uncancelled(refund, f"refund {cost} to {owner!r}")
+        return self._uncancelled(refund, f"refund {meters or cost} to {owner!r}")
 
     def _object(
         self,
@@ -800,13 +829,14 @@ class Keyledger:
     def charge(
         self,
         key_id: str,
-        cost: int,
+        cost: int | None = None,
         *,
+        meters: Mapping[str, int] | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> schema.ChargeResult:
         """Takes `cost` from the quota for work already done, even below zero."""
-        path, body = key_path(key_id, ":charge"), {"cost": cost, "reason": reason}
+        path, body = key_path(key_id, ":charge"), _amounts(cost, meters, reason)
         return cast(
             schema.ChargeResult, self.call("POST", path, body, idempotency_key=idempotency_key)
         )
@@ -814,27 +844,28 @@ class Keyledger:
     def charge_async(
         self,
         key_id: str,
-        cost: int,
+        cost: int | None = None,
         *,
+        meters: Mapping[str, int] | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> asyncio.Future[schema.ChargeResult]:
         """`charge` for asyncio. It starts at once, and goes on if the caller is cancelled."""
-        charge = functools.partial(
-            self.charge, key_id, cost, reason=reason, idempotency_key=idempotency_key
-        )
-        return self._uncancelled(charge, f"charge {cost} to {key_id}")
+        options = _options(reason, idempotency_key, meters)
+        charge = functools.partial(self.charge, key_id, cost, **options)
+        return self._uncancelled(charge, f"charge {meters or cost} to {key_id}")
 
     def refund(
         self,
         key_id: str,
-        cost: int,
+        cost: int | None = None,
         *,
+        meters: Mapping[str, int] | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> schema.RefundResult:
         """Gives back up to `cost` used units; `refunded` in the result says how many."""
-        path, body = key_path(key_id, ":refund"), {"cost": cost, "reason": reason}
+        path, body = key_path(key_id, ":refund"), _amounts(cost, meters, reason)
         return cast(
             schema.RefundResult, self.call("POST", path, body, idempotency_key=idempotency_key)
         )
@@ -842,16 +873,16 @@ class Keyledger:
     def refund_async(
         self,
         key_id: str,
-        cost: int,
+        cost: int | None = None,
         *,
+        meters: Mapping[str, int] | None = None,
         reason: str | None = None,
         idempotency_key: str | None = None,
     ) -> asyncio.Future[schema.RefundResult]:
         """`refund` for asyncio. It starts at once, and goes on if the caller is cancelled."""
-        refund = functools.partial(
-            self.refund, key_id, cost, reason=reason, idempotency_key=idempotency_key
-        )
-        return self._uncancelled(refund, f"refund {cost} to {key_id}")
+        options = _options(reason, idempotency_key, meters)
+        refund = functools.partial(self.refund, key_id, cost, **options)
+        return self._uncancelled(refund, f"refund {meters or cost} to {key_id}")
 
     def _uncancelled(self, call: Callable[[], Result], action: str) -> asyncio.Future[Result]:
         def send() -> Result:

@@ -260,7 +260,8 @@ class Guard:
         if key and (key_id := key.get("keyId")):
             cost = options.get("cost")
             units = 1 if cost is None else int(cost)
-            visit.payments.append((self.client, token, options["workspace"], key_id, units))
+            workspace, meters = options["workspace"], key.get("meters")
+            visit.payments.append((self.client, token, workspace, key_id, units, meters))
             if options.get("receipt"):
                 paid = options.get("paid")
                 if receipt or units > (paid[1] if paid and paid[0] == key_id else 0):

@@ -18,6 +18,7 @@ class VerifyOptions(TypedDict):
     answer: NotRequired[bool | None]
     cost: NotRequired[int | None]
     durable: NotRequired[bool | None]
+    meters: NotRequired[dict[str, int] | None]
 
 
 class Descendant(TypedDict):
@@ -64,12 +65,59 @@ class CustomerQuotaPatch(TypedDict):
     lease: NotRequired[bool | None]
 
 
+KeyNamedLimits = TypedDict(
+    "KeyNamedLimits",
+    {
+        "kind": NotRequired[str | None],
+        "meter": NotRequired[str | None],
+        "limit": NotRequired[int | None],
+        "window": NotRequired[str | None],
+        "per": NotRequired[str | None],
+        "except": NotRequired[list[str] | None],
+        "timeZone": NotRequired[str | None],
+        "anchor": NotRequired[int | str | None],
+        "overdraft": NotRequired[int | None],
+        "overage": NotRequired[int | str | None],
+        "used": NotRequired[int],
+        "remaining": NotRequired[int],
+        "credits": NotRequired[int],
+        "overageUsed": NotRequired[int],
+        "resetsAt": NotRequired[str | None],
+    },
+)
+
+
+NamedLimitInForce = TypedDict(
+    "NamedLimitInForce",
+    {
+        "kind": str,
+        "meter": str,
+        "limit": int,
+        "window": str,
+        "per": NotRequired[str | None],
+        "except": NotRequired[list[str] | None],
+        "timeZone": NotRequired[str | None],
+        "anchor": NotRequired[int | str | None],
+        "overdraft": NotRequired[int | None],
+        "overage": NotRequired[int | str | None],
+        "used": NotRequired[int],
+        "remaining": NotRequired[int],
+        "credits": NotRequired[int],
+        "overageUsed": NotRequired[int],
+        "resetsAt": NotRequired[str | None],
+    },
+)
+
+
 class LimitsInForce(TypedDict):
     rateLimit: RateLimit | None
     rateLimitFrom: str | None
     keyRateLimit: NotRequired[RateLimit]
     quota: QuotaState | None
     quotaFrom: str | None
+    namedLimits: NotRequired[dict[str, NamedLimitInForce]]
+    meterCredits: NotRequired[dict[str, int]]
+    scopes: NotRequired[list[str] | None]
     planRevision: int
 
 
@@ -77,6 +125,7 @@ class QuotaShare(TypedDict):
     used: int
     total: int
     percent: int
+    limitName: NotRequired[str]
 
 
 class KeyHealthRefusal(TypedDict):
@@ -154,6 +203,8 @@ class Key(TypedDict):
     quotaOverride: NotRequired[CustomerQuotaPatch]
     nextPlan: NotRequired[str]
     nextPlanAt: NotRequired[str]
+    namedLimits: NotRequired[dict[str, KeyNamedLimits]]
+    overageCaps: NotRequired[dict[str, int | None] | None]
     limits: NotRequired[LimitsInForce]
     allowedIps: list[str]
     allowedOrigins: NotRequired[list[str]]
@@ -233,7 +284,8 @@ class CreateAccount(TypedDict):
 
 
 class ChargeKey(TypedDict):
-    cost: int
+    cost: NotRequired[int]
+    meters: NotRequired[dict[str, int] | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
 
@@ -243,15 +295,27 @@ class ChargedAccount(TypedDict):
     quota: QuotaState | None
 
 
+class NamedLimitState(TypedDict):
+    limit: int
+    remaining: int
+    resetsAt: str | None
+    credits: NotRequired[int]
+    overage: NotRequired[int | str | None]
+    overageUsed: NotRequired[int]
+
+
 class ChargeResult(TypedDict):
     keyId: str
     cost: int
     quota: QuotaState | None
     account: NotRequired[ChargedAccount]
+    meters: NotRequired[dict[str, int] | None]
+    namedLimits: NotRequired[dict[str, NamedLimitState]]
 
 
 class CreditKey(TypedDict):
     units: int
+    meter: NotRequired[str | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
 
@@ -268,6 +332,25 @@ class RefundResult(TypedDict):
     refunded: int
     quota: QuotaState | None
     account: NotRequired[RefundedAccount]
+    meters: NotRequired[dict[str, int] | None]
+    namedLimits: NotRequired[dict[str, NamedLimitState]]
+
+
+NamedLimit = TypedDict(
+    "NamedLimit",
+    {
+        "kind": str,
+        "meter": str,
+        "limit": int,
+        "window": str,
+        "per": NotRequired[str | None],
+        "except": NotRequired[list[str] | None],
+        "timeZone": NotRequired[str | None],
+        "anchor": NotRequired[int | str | None],
+        "overdraft": NotRequired[int | None],
+        "overage": NotRequired[int | str | None],
+    },
+)
 
 
 class PlanUsers(TypedDict):
@@ -282,6 +365,8 @@ class Plan(TypedDict):
     rateLimit: RateLimit | None
     keyRateLimit: NotRequired[RateLimit]
     quota: Quota | None
+    namedLimits: NotRequired[dict[str, NamedLimit] | None]
+    scopes: NotRequired[list[str] | None]
     usedBy: NotRequired[PlanUsers]
     revision: int
     seq: int
@@ -295,6 +380,8 @@ class NewPlan(TypedDict):
     rateLimit: NotRequired[RateLimit | None]
     keyRateLimit: NotRequired[RateLimit | None]
     quota: NotRequired[Quota | None]
+    namedLimits: NotRequired[dict[str, NamedLimit] | None]
+    scopes: NotRequired[list[str] | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
 
@@ -343,6 +430,7 @@ class RefusalCause(TypedDict):
     values: list[str]
     rateLimit: NotRequired[RateLimit]
     accountRateLimit: NotRequired[RateLimit]
+    exceeded: NotRequired[str]
     quota: NotRequired[RefusingQuota]
     heaviest: NotRequired[HeaviestKey]
 
@@ -477,6 +565,7 @@ class PortalSettings(TypedDict):
     origins: NotRequired[list[str] | None]
     texts: NotRequired[PortalTexts | None]
     maxGrace: NotRequired[str | None]
+    statements: NotRequired[bool | None]
     brand: NotRequired[PortalBrand | None]
 
 
@@ -501,10 +590,30 @@ class Problem(TypedDict):
     errors: NotRequired[list[ProblemErrorsItem]]
 
 
+NamedLimitPatch = TypedDict(
+    "NamedLimitPatch",
+    {
+        "kind": NotRequired[str | None],
+        "meter": NotRequired[str | None],
+        "limit": NotRequired[int | None],
+        "window": NotRequired[str | None],
+        "per": NotRequired[str | None],
+        "except": NotRequired[list[str] | None],
+        "timeZone": NotRequired[str | None],
+        "anchor": NotRequired[int | str | None],
+        "overdraft": NotRequired[int | None],
+        "overage": NotRequired[int | str | None],
+    },
+)
+
+
 class CustomerLimits(TypedDict):
     rateLimit: RateLimit | None
     keyRateLimit: RateLimit | None
     quota: QuotaState | None
+    namedLimits: NotRequired[dict[str, NamedLimitInForce]]
+    meterCredits: NotRequired[dict[str, int]]
+    scopes: NotRequired[list[str] | None]
 
 
 BillingPeriod = TypedDict(
@@ -527,6 +636,8 @@ class Customer(TypedDict):
     billingAnchor: str | None
     quota: CustomerQuotaPatch | None
     rateLimit: RateLimit | None
+    namedLimits: NotRequired[dict[str, NamedLimitPatch | None] | None]
+    overageCaps: NotRequired[dict[str, int | None] | None]
     metadata: dict[str, Any] | None
     expiresAt: str | None
     limits: CustomerLimits
@@ -550,6 +661,8 @@ class CustomerPatch(TypedDict):
     billingAnchor: NotRequired[str | None]
     quota: NotRequired[CustomerQuotaPatch | None]
     rateLimit: NotRequired[RateLimitPatch | None]
+    namedLimits: NotRequired[dict[str, NamedLimitPatch | None] | None]
+    overageCaps: NotRequired[dict[str, int | None] | None]
     metadata: NotRequired[dict[str, Any] | None]
     expiresAt: NotRequired[str | None]
     reason: NotRequired[str | None]
@@ -575,6 +688,24 @@ StatementPlan = TypedDict(
 class StatementLine(TypedDict):
     plan: str | None
     environment: str | None
+    adjustment: bool
+    cost: int
+    fromPlan: int
+    fromCredits: int
+    overage: int
+
+
+class StatementMeter(TypedDict):
+    cost: int
+    fromPlan: int
+    fromCredits: int
+    overage: int
+    adjustments: NotRequired[int]
+
+
+class StatementMeterLine(TypedDict):
+    meter: str
+    plan: str | None
     adjustment: bool
     cost: int
     fromPlan: int
@@ -610,6 +741,8 @@ Statement = TypedDict(
         "status": NotRequired[str | None],
         "plans": NotRequired[list[StatementPlan] | None],
         "lines": NotRequired[list[StatementLine] | None],
+        "meters": NotRequired[dict[str, StatementMeter]],
+        "meterLines": NotRequired[list[StatementMeterLine]],
     },
 )
 
@@ -617,6 +750,7 @@ Statement = TypedDict(
 class StatementList(TypedDict):
     items: list[Statement]
     environments: list[str]
+    meters: NotRequired[list[str]]
     endedUntil: NotRequired[str]
     seq: int
     count: int
@@ -658,6 +792,8 @@ class VerifyAllowed(TypedDict):
     customer: NotRequired[CheckedCustomer]
     derived: NotRequired[DerivedToken]
     receipt: NotRequired[str]
+    namedLimits: NotRequired[dict[str, NamedLimitState]]
+    meters: NotRequired[dict[str, int]]
 
 
 class VerifyDenied(TypedDict):
@@ -675,6 +811,7 @@ class VerifyDenied(TypedDict):
     answer: NotRequired[VerifyAnswer]
     customer: NotRequired[CheckedCustomer]
     derived: NotRequired[DerivedToken]
+    namedLimits: NotRequired[dict[str, NamedLimitState]]
 
 
 class QuotaPatch(TypedDict):
@@ -716,6 +853,8 @@ class PlanPatch(TypedDict):
     rateLimit: NotRequired[RateLimitPatch | None]
     keyRateLimit: NotRequired[RateLimitPatch | None]
     quota: NotRequired[QuotaPatch | None]
+    namedLimits: NotRequired[dict[str, NamedLimitPatch | None] | None]
+    scopes: NotRequired[list[str] | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
     revision: NotRequired[int | None]

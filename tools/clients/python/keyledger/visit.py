@@ -3,6 +3,7 @@
 from collections.abc import Callable, Collection
 
 from .callbacks import check_callback, truth_of
+from .client import Paid
 from .refund_queue import Refund
 from .refund_reports import RefundReports
 from .token_places import TokenPlaces
@@ -13,7 +14,8 @@ VISIT = "keyledger.visit"
 
 Rule = Callable[[int], object]
 RefundOn = Collection[int] | Callable[[int], bool]
-Payment = tuple[object, str, str | None, str, int]  # client, token, workspace, key ID, units
+# The client, token, workspace, key ID, cost and meters.
+Payment = tuple[object, str, str | None, str, int, dict[str, int] | None]
 
 
 def refund_rule(refund_on: RefundOn) -> Rule:
@@ -63,14 +65,18 @@ class Visit:
         self._guards.append(guard)
         return self._guards.count(guard) == 1  # unless another thread was as fast
 
-    def paid(self, client: object, token: str, workspace: str | None) -> tuple[str, int] | None:
-        """The key's ID, and the greatest cost so far."""
+    def paid(self, client: object, token: str, workspace: str | None) -> Paid | None:
+        """The key's ID, and the greatest cost and meters so far."""
         same = [payment for payment in self.payments if payment[1:3] == (token, workspace)]
         if not same:
             return None
         # Other clients may ask other ledgers, where the same imported token has another ID.
         key_id = ([payment for payment in same if payment[0] is client] or same)[-1][3]
-        return key_id, max(units for *_, paid_for, units in same if paid_for == key_id)
+        cost, meters = 0, dict[str, int]()
+        for *_, paid_for, units, counted in same:
+            if paid_for == key_id:
+                cost, meters = max(cost, units), meters | (counted or {})
+        return (key_id, cost, meters) if meters else (key_id, cost)
 
     def keep(self, refund: Refund) -> None:
         self._refunds.append(refund)

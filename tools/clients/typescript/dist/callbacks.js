@@ -14,7 +14,7 @@ export function refuseGenerator(name, value) {
 }
 const FIELDS = {
 	workspace: true, environment: true, scopes: true, resource: true, ip: true, origin: true,
-	answer: true, cost: true, durable: true,
+	answer: true, cost: true, durable: true, meters: true,
 };
 export function refuseFunctions(options) {
 	for (const name in options) {
@@ -22,6 +22,10 @@ export function refuseFunctions(options) {
 		if ((type === "function" || type === "symbol") && Object.hasOwn(FIELDS, name)) {
 			throw new TypeError(`${name} must not be a ${type}`);
 		}
+	}
+	const { meters } = options;
+	if (meters && (kindOf(meters) !== "Object" || !Object.values(meters).every(Number.isFinite))) {
+		throw new TypeError("meters must be an object of numbers");
 	}
 }
 export function optionsIn(result) {

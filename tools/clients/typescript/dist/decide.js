@@ -101,7 +101,8 @@ export function decider(client, options) {
 				? client.verify(token, asked, { ...(paid && { paid }), ...(receipt && { receipt }) })
 				: client.verify(token, asked));
 			if (verdict.valid) {
-				const payment = { client, token, workspace, keyId: verdict.keyId, units: asked.cost ?? 1 };
+				const { keyId, meters } = verdict;
+				const payment = { client, token, workspace, keyId, units: asked.cost ?? 1, meters };
 				visit.addPayment(payment);
 				const hasSpent = payment.units > (paid?.keyId === payment.keyId ? paid?.units ?? 0 : 0);
 				if (receipt)

@@ -13,7 +13,8 @@ export type BillingPeriod = {
 	until: Time;
 };
 export type ChargeKey = {
-	cost: number;
+	cost?: number;
+	meters?: MeterUnits;
 	reason?: Reason;
 	force?: Force;
 };
@@ -22,6 +23,8 @@ export type ChargeResult = {
 	cost: number;
 	quota: QuotaState | null;
 	account?: ChargedAccount;
+	meters?: MeterUnits;
+	namedLimits?: NamedLimitStates;
 };
 export type ChargedAccount = {
 	id: KeyId;
@@ -50,6 +53,7 @@ export type CreateAccount = {
 export type CreateKeyRequest = NewKey & Remarks;
 export type CreditKey = {
 	units: number;
+	meter?: MeterName | null;
 	reason?: Reason;
 	force?: Force;
 };
@@ -65,6 +69,8 @@ export type Customer = {
 	billingAnchor: string | null;
 	quota: CustomerQuotaPatch | null;
 	rateLimit: RateLimit | null;
+	namedLimits?: NamedLimitPatches;
+	overageCaps?: OverageCaps;
 	metadata: Metadata;
 	expiresAt: TimeOrNull;
 	limits: CustomerLimits;
@@ -79,6 +85,13 @@ export type CustomerLimits = {
 	rateLimit: RateLimit | null;
 	keyRateLimit: RateLimit | null;
 	quota: QuotaState | null;
+	namedLimits?: {
+		[key: string]: NamedLimitInForce;
+	};
+	meterCredits?: {
+		[key: string]: number;
+	};
+	scopes?: PlanScopes;
 };
 export type CustomerPatch = {
 	name?: string | null;
@@ -87,6 +100,8 @@ export type CustomerPatch = {
 	billingAnchor?: string | null;
 	quota?: CustomerQuotaPatch | null;
 	rateLimit?: RateLimitPatch | null;
+	namedLimits?: NamedLimitPatches;
+	overageCaps?: OverageCaps;
 	metadata?: Metadata;
 	expiresAt?: TimeToSet;
 	reason?: Reason;
@@ -181,6 +196,10 @@ export type Key = {
 	quotaOverride?: CustomerQuotaPatch;
 	nextPlan?: Slug;
 	nextPlanAt?: Time;
+	namedLimits?: {
+		[key: string]: NamedLimitPatch & NamedLimitUse;
+	};
+	overageCaps?: OverageCaps;
 	limits?: LimitsInForce;
 	allowedIps: string[];
 	allowedOrigins?: string[];
@@ -273,7 +292,7 @@ export type KeyQuery = {
 	q?: string;
 };
 export type KeyStatus = "active" | "suspended" | "expired" | "revoked" | "pending";
-export type LimitName = "default" | "quota" | "account" | "account-quota";
+export type LimitName = string;
 export type LimitParam = number;
 export type LimitsInForce = {
 	rateLimit: RateLimit | null;
@@ -281,6 +300,13 @@ export type LimitsInForce = {
 	keyRateLimit?: RateLimit;
 	quota: QuotaState | null;
 	quotaFrom: string | null;
+	namedLimits?: {
+		[key: string]: NamedLimitInForce;
+	};
+	meterCredits?: {
+		[key: string]: number;
+	};
+	scopes?: PlanScopes;
 	planRevision: number;
 };
 export type ListCountsParam = boolean;
@@ -293,7 +319,60 @@ export type Locale = "en" | "es";
 export type Metadata = {
 	[key: string]: unknown;
 } | null;
+export type MeterName = string;
+export type MeterUnits = {
+	[key: string]: number;
+} | null;
 export type Name = string;
+export type NamedLimit = {
+	kind: "rate" | "quota";
+	meter: MeterName;
+	limit: number;
+	window: string;
+	per?: string | null;
+	except?: MeterName[] | null;
+	timeZone?: TimeZone;
+	anchor?: Anchor;
+	overdraft?: Overdraft;
+	overage?: Overage;
+};
+export type NamedLimitInForce = NamedLimit & NamedLimitUse;
+export type NamedLimitPatch = {
+	kind?: string | null;
+	meter?: MeterName | null;
+	limit?: number | null;
+	window?: string | null;
+	per?: string | null;
+	except?: MeterName[] | null;
+	timeZone?: TimeZone;
+	anchor?: Anchor;
+	overdraft?: Overdraft;
+	overage?: Overage;
+};
+export type NamedLimitPatches = {
+	[key: string]: NamedLimitPatch | null;
+} | null;
+export type NamedLimitState = {
+	limit: number;
+	remaining: number;
+	resetsAt: TimeOrNull;
+	credits?: number;
+	overage?: Overage;
+	overageUsed?: number;
+};
+export type NamedLimitStates = {
+	[key: string]: NamedLimitState;
+};
+export type NamedLimitUse = {
+	used?: number;
+	remaining?: number;
+	credits?: number;
+	overageUsed?: number;
+	resetsAt?: TimeOrNull;
+};
+export type NamedLimits = {
+	[key: string]: NamedLimit;
+} | null;
 export type NewKey = {
 	name: string;
 	environment: Name;
@@ -317,13 +396,15 @@ export type NewPlan = {
 	rateLimit?: RateLimit | null;
 	keyRateLimit?: RateLimit | null;
 	quota?: Quota | null;
+	namedLimits?: NamedLimits;
+	scopes?: PlanScopes;
 	reason?: Reason;
 	force?: Force;
 };
 export type NewPortalSession = {
 	owner: string;
 	person?: string | null;
-	rights?: ("create" | "rotate" | "revoke" | "origins")[] | null;
+	rights?: ("create" | "rotate" | "revoke" | "origins" | "caps")[] | null;
 	scopes?: Scope[] | null;
 	environments?: Name[] | null;
 	resources?: ({
@@ -341,6 +422,10 @@ export type NewPortalSession = {
 	expiresIn?: Duration | null;
 };
 export type NextCursor = string | null;
+export type Overage = number | string | null;
+export type OverageCaps = {
+	[key: string]: number | null;
+} | null;
 export type Overdraft = number | null;
 export type Plan = {
 	slug: Slug;
@@ -349,6 +434,8 @@ export type Plan = {
 	rateLimit: RateLimit | null;
 	keyRateLimit?: RateLimit;
 	quota: Quota | null;
+	namedLimits?: NamedLimits;
+	scopes?: PlanScopes;
 	usedBy?: PlanUsers;
 	revision: number;
 	seq: Seq;
@@ -360,10 +447,13 @@ export type PlanPatch = {
 	rateLimit?: RateLimitPatch | null;
 	keyRateLimit?: RateLimitPatch | null;
 	quota?: QuotaPatch | null;
+	namedLimits?: NamedLimitPatches;
+	scopes?: PlanScopes;
 	reason?: Reason;
 	force?: Force;
 	revision?: number | null;
 };
+export type PlanScopes = Scope[] | null;
 export type PlanUsers = {
 	keys: number;
 	accounts: number;
@@ -385,6 +475,7 @@ export type PortalSettings = {
 	origins?: string[] | null;
 	texts?: PortalTexts | null;
 	maxGrace?: Duration | null;
+	statements?: boolean | null;
 	brand?: PortalBrand | null;
 };
 export type PortalTexts = {
@@ -401,7 +492,7 @@ export type Problem = {
 	detail: string;
 	code: string;
 	check?: string;
-	rule?: "workspace_not_found" | "key_not_found" | "slug_taken" | "workspace_reserved" | "unknown_environment" | "scope_not_in_catalogue" | "environment_in_use" | "document_too_large" | "digest_taken" | "key_revoked" | "scopes_would_grant_all" | "last_administrator" | "beyond_authority" | "stale_revision" | "idempotency_mismatch" | "too_many_items" | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found" | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old" | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found" | "edge_group_not_found" | "edge_group_name_taken" | "edge_group_has_system" | "too_many_edge_groups" | "review_not_found" | "review_closed" | "review_incomplete" | "review_not_signed" | "review_too_large" | "too_many_reviews" | "not_in_review" | "person_required" | "own_request" | "role_outdated" | "rules_widened" | "too_many_edges" | "edge_not_found" | "edge_not_silent" | "edge_too_old" | "edge_run_ended" | "edge_refused" | "is_identity" | "person_exists" | "not_a_workload" | "not_an_admin_key" | "unknown_issuer" | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked" | "workload_blocked" | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger" | "caller_descends" | "ends_caller" | "not_an_administrator" | "webhook_name_taken" | "plan_not_found" | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "plan_is_default" | "customer_not_found" | "customer_required" | "customer_exists" | "customer_mismatch" | "customer_differs" | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts" | "account_shared" | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "too_many_credits" | "no_credits" | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session" | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "quota_not_shared" | "receipt_expired" | "check_not_recorded";
+	rule?: "workspace_not_found" | "key_not_found" | "slug_taken" | "workspace_reserved" | "unknown_environment" | "scope_not_in_catalogue" | "environment_in_use" | "document_too_large" | "digest_taken" | "key_revoked" | "scopes_would_grant_all" | "last_administrator" | "beyond_authority" | "stale_revision" | "idempotency_mismatch" | "too_many_items" | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found" | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old" | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found" | "edge_group_not_found" | "edge_group_name_taken" | "edge_group_has_system" | "too_many_edge_groups" | "review_not_found" | "review_closed" | "review_incomplete" | "review_not_signed" | "review_too_large" | "too_many_reviews" | "not_in_review" | "person_required" | "own_request" | "role_outdated" | "rules_widened" | "too_many_edges" | "edge_not_found" | "edge_not_silent" | "edge_too_old" | "edge_run_ended" | "edge_refused" | "is_identity" | "person_exists" | "not_a_workload" | "not_an_admin_key" | "unknown_issuer" | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked" | "workload_blocked" | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger" | "caller_descends" | "ends_caller" | "not_an_administrator" | "webhook_name_taken" | "plan_not_found" | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "unknown_meter" | "meter_in_use" | "name_reserved" | "too_many_limits" | "wrong_limit_kind" | "limit_incomplete" | "limit_never_applies" | "overage_misplaced" | "cap_too_high" | "plan_for_customers" | "plan_has_keys" | "plan_escaped" | "plan_is_default" | "customer_not_found" | "customer_required" | "customer_exists" | "customer_mismatch" | "customer_differs" | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts" | "account_shared" | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits" | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session" | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "quota_not_shared" | "receipt_expired" | "check_not_recorded";
 	requestId: string;
 	removedBy?: number | null;
 	time?: Time;
@@ -432,6 +523,7 @@ export type QuotaShare = {
 	used: number;
 	total: number;
 	percent: number;
+	limitName?: string;
 };
 export type QuotaState = {
 	limit: number;
@@ -473,6 +565,8 @@ export type RefundResult = {
 	refunded: number;
 	quota: QuotaState | null;
 	account?: RefundedAccount;
+	meters?: MeterUnits;
+	namedLimits?: NamedLimitStates;
 };
 export type RefundedAccount = {
 	id: KeyId;
@@ -496,6 +590,7 @@ export type RefusalCause = {
 	values: string[];
 	rateLimit?: RateLimit;
 	accountRateLimit?: RateLimit;
+	exceeded?: string;
 	quota?: RefusingQuota;
 	heaviest?: HeaviestKey;
 };
@@ -577,6 +672,10 @@ export type Statement = {
 	status?: CustomerStatus | null;
 	plans?: StatementPlan[] | null;
 	lines?: StatementLine[] | null;
+	meters?: {
+		[key: string]: StatementMeter;
+	};
+	meterLines?: StatementMeterLine[];
 };
 export type StatementLine = {
 	plan: string | null;
@@ -590,9 +689,26 @@ export type StatementLine = {
 export type StatementList = {
 	items: Statement[];
 	environments: string[];
+	meters?: string[];
 	endedUntil?: Time;
 	seq: number;
 	count: number;
+};
+export type StatementMeter = {
+	cost: number;
+	fromPlan: number;
+	fromCredits: number;
+	overage: number;
+	adjustments?: number;
+};
+export type StatementMeterLine = {
+	meter: string;
+	plan: string | null;
+	adjustment: boolean;
+	cost: number;
+	fromPlan: number;
+	fromCredits: number;
+	overage: number;
 };
 export type StatementPlan = {
 	plan: string | null;
@@ -628,6 +744,9 @@ export type UsageCounts = {
 	cost: number;
 	refunded?: number;
 	excess?: number;
+	meters?: {
+		[key: string]: number;
+	};
 	outcomes: {
 		[key: string]: number;
 	};
@@ -719,6 +838,10 @@ export type VerifyAllowed = {
 	customer?: CheckedCustomer;
 	derived?: DerivedToken;
 	receipt?: string;
+	namedLimits?: NamedLimitStates;
+	meters?: {
+		[key: string]: number;
+	};
 };
 export type VerifyAnswer = {
 	status: number;
@@ -742,6 +865,7 @@ export type VerifyDenied = {
 	answer?: VerifyAnswer;
 	customer?: CheckedCustomer;
 	derived?: DerivedToken;
+	namedLimits?: NamedLimitStates;
 };
 export type VerifyRequest = {
 	token: string;
@@ -754,6 +878,7 @@ export type VerifyRequest = {
 	answer?: boolean | null;
 	cost?: number | null;
 	durable?: boolean | null;
+	meters?: MeterUnits;
 };
 export type Window = string;
 export type WorkloadTrust = {

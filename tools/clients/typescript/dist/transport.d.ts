@@ -29,6 +29,8 @@ export interface RequestOptions extends Pick<ClientOptions, "timeout" | "retries
 export interface Paid {
 	keyId: string;
 	units: number;
+	/** The `meters` of its verdict. */
+	meters?: Record<string, number> | undefined;
 }
 export interface CheckOptions extends RequestOptions {
 	/** For that key, the check takes no rate limit, and spends only its cost beyond these units. */

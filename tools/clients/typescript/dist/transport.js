@@ -249,7 +249,8 @@ export function isPaid({ keyId, units }) {
 function paidHeader(paid) {
 	if (!isPaid(paid))
 		throw new TypeError("paid must have a keyId, and a count of units");
-	return `${paid.keyId} ${paid.units}`;
+	const meters = Object.entries(paid.meters ?? {}).map((one) => ` ${encodeURI(one.join("="))}`);
+	return `${paid.keyId} ${paid.units}${meters.join("")}`;
 }
 function fitsBatch({ body, idempotencyKey }, options) {
 	if (options.headers || options.consume || options.ifMatch !== undefined)

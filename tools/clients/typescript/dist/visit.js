@@ -44,8 +44,15 @@ export class Visit {
 		const found = same.find((one) => one.client === client) ?? same.at(-1);
 		if (!found)
 			return undefined;
-		const units = same.filter((one) => one.keyId === found.keyId).map((one) => one.units);
-		return { keyId: found.keyId, units: Math.max(...units) };
+		const paid = { keyId: found.keyId, units: 0 };
+		for (const one of same) {
+			if (one.keyId !== found.keyId)
+				continue;
+			paid.units = Math.max(paid.units, one.units);
+			if (one.meters)
+				paid.meters = { ...paid.meters, ...one.meters };
+		}
+		return paid;
 	}
 	addPayment(payment) {
 		if (this.#payments)

@@ -21,7 +21,7 @@ export function refuseGenerator(name: string, value: unknown): void {
 // The type makes the compiler notice a field that the API gains.
 const FIELDS: Record<Exclude<keyof VerifyRequest, "token">, true> = {
   workspace: true, environment: true, scopes: true, resource: true, ip: true, origin: true,
-  answer: true, cost: true, durable: true,
+  answer: true, cost: true, durable: true, meters: true,
 };
 
 // JSON leaves out functions, so `scopes: () => [...]` would require no scope. Under other names
@@ -32,6 +32,11 @@ export function refuseFunctions(options: object): void {
     if ((type === "function" || type === "symbol") && Object.hasOwn(FIELDS, name)) {
       throw new TypeError(`${name} must not be a ${type}`);
     }
+  }
+  // A Map would count nothing, and so would an amount that JSON leaves out.
+  const { meters } = options as VerifyRequest;
+  if (meters && (kindOf(meters) !== "Object" || !Object.values(meters).every(Number.isFinite))) {
+    throw new TypeError("meters must be an object of numbers");
   }
 }
 

@@ -170,7 +170,8 @@ export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
         ? client.verify(token, asked, { ...(paid && { paid }), ...(receipt && { receipt }) })
         : client.verify(token, asked));
       if (verdict.valid) {
-        const payment = { client, token, workspace, keyId: verdict.keyId, units: asked.cost ?? 1 };
+        const { keyId, meters } = verdict;
+        const payment = { client, token, workspace, keyId, units: asked.cost ?? 1, meters };
         visit.addPayment(payment);
         const hasSpent = payment.units > (paid?.keyId === payment.keyId ? paid?.units ?? 0 : 0);
         if (receipt) verdict = keepReceipt(verdict, hasSpent, visit, request);

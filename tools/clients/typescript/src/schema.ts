@@ -15,7 +15,8 @@ export type BillingPeriod = {
   until: Time;
 };
 export type ChargeKey = {
-  cost: number;
+  cost?: number;
+  meters?: MeterUnits;
   reason?: Reason;
   force?: Force;
 };
@@ -24,6 +25,8 @@ export type ChargeResult = {
   cost: number;
   quota: QuotaState | null;
   account?: ChargedAccount;
+  meters?: MeterUnits;
+  namedLimits?: NamedLimitStates;
 };
 export type ChargedAccount = {
   id: KeyId;
@@ -52,6 +55,7 @@ export type CreateAccount = {
 export type CreateKeyRequest = NewKey & Remarks;
 export type CreditKey = {
   units: number;
+  meter?: MeterName | null;
   reason?: Reason;
   force?: Force;
 };
@@ -67,6 +71,8 @@ export type Customer = {
   billingAnchor: string | null;
   quota: CustomerQuotaPatch | null;
   rateLimit: RateLimit | null;
+  namedLimits?: NamedLimitPatches;
+  overageCaps?: OverageCaps;
   metadata: Metadata;
   expiresAt: TimeOrNull;
   limits: CustomerLimits;
@@ -81,6 +87,13 @@ export type CustomerLimits = {
   rateLimit: RateLimit | null;
   keyRateLimit: RateLimit | null;
   quota: QuotaState | null;
+  namedLimits?: {
+    [key: string]: NamedLimitInForce;
+  };
+  meterCredits?: {
+    [key: string]: number;
+  };
+  scopes?: PlanScopes;
 };
 export type CustomerPatch = {
   name?: string | null;
@@ -89,6 +102,8 @@ export type CustomerPatch = {
   billingAnchor?: string | null;
   quota?: CustomerQuotaPatch | null;
   rateLimit?: RateLimitPatch | null;
+  namedLimits?: NamedLimitPatches;
+  overageCaps?: OverageCaps;
   metadata?: Metadata;
   expiresAt?: TimeToSet;
   reason?: Reason;
@@ -186,6 +201,10 @@ export type Key = {
   quotaOverride?: CustomerQuotaPatch;
   nextPlan?: Slug;
   nextPlanAt?: Time;
+  namedLimits?: {
+    [key: string]: NamedLimitPatch & NamedLimitUse;
+  };
+  overageCaps?: OverageCaps;
   limits?: LimitsInForce;
   allowedIps: string[];
   allowedOrigins?: string[];
@@ -280,7 +299,7 @@ export type KeyQuery = {
   q?: string;
 };
 export type KeyStatus = "active" | "suspended" | "expired" | "revoked" | "pending";
-export type LimitName = "default" | "quota" | "account" | "account-quota";
+export type LimitName = string;
 export type LimitParam = number;
 export type LimitsInForce = {
   rateLimit: RateLimit | null;
@@ -288,6 +307,13 @@ export type LimitsInForce = {
   keyRateLimit?: RateLimit;
   quota: QuotaState | null;
   quotaFrom: string | null;
+  namedLimits?: {
+    [key: string]: NamedLimitInForce;
+  };
+  meterCredits?: {
+    [key: string]: number;
+  };
+  scopes?: PlanScopes;
   planRevision: number;
 };
 export type ListCountsParam = boolean;
@@ -301,7 +327,60 @@ export type Locale = "en" | "es";
 export type Metadata = {
   [key: string]: unknown;
 } | null;
+export type MeterName = string;
+export type MeterUnits = {
+  [key: string]: number;
+} | null;
 export type Name = string;
+export type NamedLimit = {
+  kind: "rate" | "quota";
+  meter: MeterName;
+  limit: number;
+  window: string;
+  per?: string | null;
+  except?: MeterName[] | null;
+  timeZone?: TimeZone;
+  anchor?: Anchor;
+  overdraft?: Overdraft;
+  overage?: Overage;
+};
+export type NamedLimitInForce = NamedLimit & NamedLimitUse;
+export type NamedLimitPatch = {
+  kind?: string | null;
+  meter?: MeterName | null;
+  limit?: number | null;
+  window?: string | null;
+  per?: string | null;
+  except?: MeterName[] | null;
+  timeZone?: TimeZone;
+  anchor?: Anchor;
+  overdraft?: Overdraft;
+  overage?: Overage;
+};
+export type NamedLimitPatches = {
+  [key: string]: NamedLimitPatch | null;
+} | null;
+export type NamedLimitState = {
+  limit: number;
+  remaining: number;
+  resetsAt: TimeOrNull;
+  credits?: number;
+  overage?: Overage;
+  overageUsed?: number;
+};
+export type NamedLimitStates = {
+  [key: string]: NamedLimitState;
+};
+export type NamedLimitUse = {
+  used?: number;
+  remaining?: number;
+  credits?: number;
+  overageUsed?: number;
+  resetsAt?: TimeOrNull;
+};
+export type NamedLimits = {
+  [key: string]: NamedLimit;
+} | null;
 export type NewKey = {
   name: string;
   environment: Name;
@@ -325,13 +404,15 @@ export type NewPlan = {
   rateLimit?: RateLimit | null;
   keyRateLimit?: RateLimit | null;
   quota?: Quota | null;
+  namedLimits?: NamedLimits;
+  scopes?: PlanScopes;
   reason?: Reason;
   force?: Force;
 };
 export type NewPortalSession = {
   owner: string;
   person?: string | null;
-  rights?: ("create" | "rotate" | "revoke" | "origins")[] | null;
+  rights?: ("create" | "rotate" | "revoke" | "origins" | "caps")[] | null;
   scopes?: Scope[] | null;
   environments?: Name[] | null;
   resources?: ({
@@ -349,6 +430,10 @@ export type NewPortalSession = {
   expiresIn?: Duration | null;
 };
 export type NextCursor = string | null;
+export type Overage = number | string | null;
+export type OverageCaps = {
+  [key: string]: number | null;
+} | null;
 export type Overdraft = number | null;
 export type Plan = {
   slug: Slug;
@@ -357,6 +442,8 @@ export type Plan = {
   rateLimit: RateLimit | null;
   keyRateLimit?: RateLimit;
   quota: Quota | null;
+  namedLimits?: NamedLimits;
+  scopes?: PlanScopes;
   usedBy?: PlanUsers;
   revision: number;
   seq: Seq;
@@ -368,10 +455,13 @@ export type PlanPatch = {
   rateLimit?: RateLimitPatch | null;
   keyRateLimit?: RateLimitPatch | null;
   quota?: QuotaPatch | null;
+  namedLimits?: NamedLimitPatches;
+  scopes?: PlanScopes;
   reason?: Reason;
   force?: Force;
   revision?: number | null;
 };
+export type PlanScopes = Scope[] | null;
 export type PlanUsers = {
   keys: number;
   accounts: number;
@@ -393,6 +483,7 @@ export type PortalSettings = {
   origins?: string[] | null;
   texts?: PortalTexts | null;
   maxGrace?: Duration | null;
+  statements?: boolean | null;
   brand?: PortalBrand | null;
 };
 export type PortalTexts = {
@@ -425,11 +516,14 @@ export type Problem = {
     | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked" | "workload_blocked"
     | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger" | "caller_descends"
     | "ends_caller" | "not_an_administrator" | "webhook_name_taken" | "plan_not_found"
-    | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "plan_is_default"
-    | "customer_not_found" | "customer_required" | "customer_exists" | "customer_mismatch"
-    | "customer_differs" | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts"
-    | "account_shared" | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks"
-    | "unknown_account" | "is_account" | "no_quota" | "too_many_credits" | "no_credits"
+    | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "unknown_meter"
+    | "meter_in_use" | "name_reserved" | "too_many_limits" | "wrong_limit_kind" | "limit_incomplete"
+    | "limit_never_applies" | "overage_misplaced" | "cap_too_high" | "plan_for_customers"
+    | "plan_has_keys" | "plan_escaped" | "plan_is_default" | "customer_not_found"
+    | "customer_required" | "customer_exists" | "customer_mismatch" | "customer_differs"
+    | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts" | "account_shared"
+    | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks" | "unknown_account"
+    | "is_account" | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits"
     | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
     | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "quota_not_shared"
     | "receipt_expired" | "check_not_recorded";
@@ -463,6 +557,7 @@ export type QuotaShare = {
   used: number;
   total: number;
   percent: number;
+  limitName?: string;
 };
 export type QuotaState = {
   limit: number;
@@ -504,6 +599,8 @@ export type RefundResult = {
   refunded: number;
   quota: QuotaState | null;
   account?: RefundedAccount;
+  meters?: MeterUnits;
+  namedLimits?: NamedLimitStates;
 };
 export type RefundedAccount = {
   id: KeyId;
@@ -527,6 +624,7 @@ export type RefusalCause = {
   values: string[];
   rateLimit?: RateLimit;
   accountRateLimit?: RateLimit;
+  exceeded?: string;
   quota?: RefusingQuota;
   heaviest?: HeaviestKey;
 };
@@ -608,6 +706,10 @@ export type Statement = {
   status?: CustomerStatus | null;
   plans?: StatementPlan[] | null;
   lines?: StatementLine[] | null;
+  meters?: {
+    [key: string]: StatementMeter;
+  };
+  meterLines?: StatementMeterLine[];
 };
 export type StatementLine = {
   plan: string | null;
@@ -621,9 +723,26 @@ export type StatementLine = {
 export type StatementList = {
   items: Statement[];
   environments: string[];
+  meters?: string[];
   endedUntil?: Time;
   seq: number;
   count: number;
+};
+export type StatementMeter = {
+  cost: number;
+  fromPlan: number;
+  fromCredits: number;
+  overage: number;
+  adjustments?: number;
+};
+export type StatementMeterLine = {
+  meter: string;
+  plan: string | null;
+  adjustment: boolean;
+  cost: number;
+  fromPlan: number;
+  fromCredits: number;
+  overage: number;
 };
 export type StatementPlan = {
   plan: string | null;
@@ -659,6 +778,9 @@ export type UsageCounts = {
   cost: number;
   refunded?: number;
   excess?: number;
+  meters?: {
+    [key: string]: number;
+  };
   outcomes: {
     [key: string]: number;
   };
@@ -750,6 +872,10 @@ export type VerifyAllowed = {
   customer?: CheckedCustomer;
   derived?: DerivedToken;
   receipt?: string;
+  namedLimits?: NamedLimitStates;
+  meters?: {
+    [key: string]: number;
+  };
 };
 export type VerifyAnswer = {
   status: number;
@@ -773,6 +899,7 @@ export type VerifyDenied = {
   answer?: VerifyAnswer;
   customer?: CheckedCustomer;
   derived?: DerivedToken;
+  namedLimits?: NamedLimitStates;
 };
 export type VerifyRequest = {
   token: string;
@@ -785,6 +912,7 @@ export type VerifyRequest = {
   answer?: boolean | null;
   cost?: number | null;
   durable?: boolean | null;
+  meters?: MeterUnits;
 };
 export type Window = string;
 export type WorkloadTrust = {

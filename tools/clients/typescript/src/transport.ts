@@ -45,6 +45,8 @@ export interface RequestOptions extends Pick<ClientOptions, "timeout" | "retries
 export interface Paid {
   keyId: string;
   units: number;
+  /** The `meters` of its verdict. */
+  meters?: Record<string, number> | undefined;
 }
 
 export interface CheckOptions extends RequestOptions {
@@ -332,7 +334,8 @@ export function isPaid({ keyId, units }: Paid): boolean {
 
 function paidHeader(paid: Paid): string {
   if (!isPaid(paid)) throw new TypeError("paid must have a keyId, and a count of units");
-  return `${paid.keyId} ${paid.units}`;
+  const meters = Object.entries(paid.meters ?? {}).map((one) => ` ${encodeURI(one.join("="))}`);
+  return `${paid.keyId} ${paid.units}${meters.join("")}`;
 }
 
 // An item of a batch must mean just what the single check would.
