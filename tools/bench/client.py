@@ -99,13 +99,18 @@ def key_body(number, **more):
 
 def create_all(server, path, bodies):
     """Posts the bodies, many at once, and yields the answers in the same order."""
+    return send_all(server, (("POST", path, body) for body in bodies))
+
+
+def send_all(server, requests):
+    """The same for any method, path and body that create something."""
     with contextlib.ExitStack() as open_ones:
-        bodies, pool = iter(bodies), []
-        while batch := list(itertools.islice(bodies, CONNECTIONS)):
+        requests, pool = iter(requests), []
+        while batch := list(itertools.islice(requests, CONNECTIONS)):
             while len(pool) < len(batch):
                 pool.append(open_ones.enter_context(Connection(server.port, server.root_token)))
-            for connection, body in zip(pool, batch):
-                connection.send("POST", path, body)
+            for connection, request in zip(pool, batch):
+                connection.send(*request)
             for connection in pool[: len(batch)]:
                 yield connection.receive(wanted=201)
 
@@ -149,8 +154,8 @@ def revoke_keys(root, ids):
     return seconds
 
 
-def verify_body(token):
-    return f'{{"token":"{token}","workspace":"{WORKSPACE}","scopes":["{ASKED_SCOPE}"]}}'
+def verify_body(token, scope=ASKED_SCOPE):
+    return f'{{"token":"{token}","workspace":"{WORKSPACE}","scopes":["{scope}"]}}'
 
 
 def check_sample(port, mode, tokens, count=200):

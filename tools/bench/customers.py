@@ -6,11 +6,12 @@ import urllib.parse
 from dataclasses import dataclass
 from typing import Any
 
-from client import Connection, create_all, create_keys, key_body
-from common import WORKSPACE, Failure
+from client import Connection, create_all, create_keys, key_body, send_all
+from common import ASKED_SCOPE, WORKSPACE, Failure
 from servers import Keyledger
 
 HOME = f"/v1/workspaces/{WORKSPACE}"
+METER, METERED_SCOPE = "leads", "leads:write"
 
 
 @dataclass(frozen=True)
@@ -19,6 +20,8 @@ class Plan:
     per_second: int
     per_month: int | None = None
     overdraft: int = 0
+    for_owners: bool = False  # who are customers with statements, and not plain accounts
+    is_named: bool = False  # then it has two rate limits and two quotas
 
     def body(self) -> dict[str, Any]:
         body: dict[str, Any] = {"slug": self.slug}
@@ -27,21 +30,34 @@ class Plan:
             body["quota"] = {"limit": self.per_month, "window": "month"}
         if self.overdraft:
             body["quota"]["overdraft"] = self.overdraft
-        return body
+        if not self.is_named:
+            return body
+        rate = {"kind": "rate", "meter": METER, **body["rateLimit"]}
+        quota = {"kind": "quota", "meter": METER, **body["quota"]}
+        limits = {"burst": rate | {"meter": "checks", "per": "key"}, "pace": rate}
+        limits |= {"daily": quota | {"window": "day"}, "monthly": quota}
+        return {"slug": self.slug, "namedLimits": limits}
 
 
 UNLIMITED = "unlimited"
 PLANS = {
     "exact": Plan("exact", 1000, 1_000_000),
     "overdraft": Plan("overdraft", 1000, 1_000_000, 10_000),
+    "customer": Plan("customer", 1000, 1_000_000, 10_000, for_owners=True),
+    "named": Plan("named", 1000, 1_000_000, 10_000, for_owners=True, is_named=True),
 }
+
+
+def scope_of(case: str) -> str:
+    """The meter has a scope of its own, so that the other cases count on none."""
+    return METERED_SCOPE if case in PLANS and PLANS[case].is_named else ASKED_SCOPE
 
 
 @dataclass(frozen=True)
 class Customer:
     token: str
     key: str
-    account: str = ""
+    account: str = ""  # its ID, or a customer's owner
     plan: Plan | None = None
 
 
@@ -52,7 +68,15 @@ def make_customers(
     if plan is None:
         return list(map(Customer, *create_keys(server, (key_body(n, **key) for n in range(count)))))
     with Connection(server.port, server.root_token) as root:
+        if plan.is_named:
+            root.ask("PATCH", HOME, {"meters": {METER: {"scopes": [METERED_SCOPE]}}})
         root.ask("POST", f"{HOME}/plans", plan.body(), wanted=201)
+    if plan.for_owners:
+        owners = [f"{plan.slug}-{number}" for number in range(count)]
+        puts = (("PUT", f"{HOME}/customers/{owner}", {"plan": plan.slug}) for owner in owners)
+        list(send_all(server, puts))
+        made = create_keys(server, (key_body(n, owner=o, **key) for n, o in enumerate(owners)))
+        return list(map(Customer, *made, owners, [plan] * count))
     shared = {"environment": "live", "plan": plan.slug}
     bodies = (shared | {"name": f"customer {number}"} for number in range(count))
     accounts = [json.loads(made)["id"] for made in create_all(server, f"{HOME}/accounts", bodies)]
@@ -62,15 +86,17 @@ def make_customers(
     return list(map(Customer, tokens, ids, accounts, [plan] * count))
 
 
-def charged_units(server: Keyledger) -> dict[str, int]:
-    """What each account with a quota has used of it."""
+def charged_units(server: Keyledger, kind: str = "accounts") -> dict[str, int]:
+    """What each account or customer with a quota has used of it."""
     charged, cursor = {}, ""
     with Connection(server.port, server.root_token) as root:
         while True:
-            page = json.loads(root.ask("GET", f"{HOME}/accounts?limit=1000{cursor}"))
+            page = json.loads(root.ask("GET", f"{HOME}/{kind}?limit=1000{cursor}"))
             for item in page["items"]:
-                if quota := item["limits"]["quota"]:
-                    charged[item["id"]] = quota["limit"] - quota["remaining"]
+                limits = item["limits"]
+                if quota := limits["quota"] or limits.get("namedLimits", {}).get("monthly"):
+                    name = item["id" if kind == "accounts" else "owner"]
+                    charged[name] = quota["limit"] - quota["remaining"]
             if not page["nextCursor"]:
                 return charged
             cursor = "&cursor=" + urllib.parse.quote(page["nextCursor"])

@@ -58,6 +58,11 @@ def ratio(figure: str, ours: str, theirs: str) -> Read:
     return read
 
 
+def named_to_overdraft(node: str) -> Read:
+    read = ratio("per_second", "named", "overdraft")
+    return lambda document: read({"rounds": document["rounds"][node]})
+
+
 def creations(in_flight: int) -> Read:
     return ratio("per_second", f"creations, {in_flight} in flight", f"bare, {in_flight} in flight")
 
@@ -227,6 +232,10 @@ GOALS = (
         for node in ("server", "light edge")
     ),
     Bound("paying", "edge 250 ms away: p99 with an overdraft, ms", FAR_P99, most=5),
+    *(
+        Bound("named-limits", f"{node}: four limits / two", named_to_overdraft(node), least=0.9)
+        for node in ("server", "light edge")
+    ),
     Bound("append", "keys created, 64 in flight / the disk's syncs", TO_DISK, least=6),
     *(
         Bound("revoke", f"p99 {way}, ms", revocation(f"three nodes up, {way}", p99), most=20)

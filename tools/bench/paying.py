@@ -8,7 +8,6 @@ import time
 
 from client import Connection, make_workspace, metrics
 from common import (
-    ASKED_SCOPE,
     SERVER_CORE,
     WORKSPACE,
     Failure,
@@ -22,7 +21,7 @@ from common import (
     write_json,
     wrk,
 )
-from customers import PLANS, UNLIMITED, billed_units, charged_units, make_customers
+from customers import PLANS, UNLIMITED, billed_units, charged_units, make_customers, scope_of
 from fleets.edges import Edge, cpu_seconds, make_group
 from fleets.measured_edge import VOTER_CORES, wait_until_quiet
 from fleets.network import Link, Network
@@ -35,6 +34,7 @@ Rounds = dict[str, list[Round]]  # by case
 
 REDIS = "redis"
 CASES = (*PLANS, REDIS)
+USUAL_CASES = ("exact", "overdraft", REDIS)  # older programs can run these too
 FAR_ROUND_TRIP, FAR_SECONDS, FAR_CONNECTIONS, FAR_PAUSE_MS = 0.25, 4, 8, 16
 
 
@@ -61,7 +61,7 @@ class Checks:
         """Ends once the checks are recorded, so that their whole cost counts for this case."""
         self.seed += 1
         tokens = self.server.directory / case
-        given = [self.arguments.mode, WORKSPACE, ASKED_SCOPE, tokens, self.seed, pause_ms]
+        given = [self.arguments.mode, WORKSPACE, scope_of(case), tokens, self.seed, pause_ms]
         timed = {"cpu_us": node} | ({} if node is self.server else {"voter_us": self.server})
         before = {name: cpu_seconds(one) for name, one in timed.items()}
         result: Round = wrk(node.url, "checks.lua", given, connections, seconds)
@@ -94,6 +94,8 @@ class Checks:
 
     def check_charges(self) -> None:
         billed, charged = billed_units(self.server), charged_units(self.server)
+        if any(PLANS[case].for_owners for case in self.customers if case in PLANS):
+            charged |= charged_units(self.server, "customers")
         for case, customers in self.customers.items():
             total, answered = sum(billed[one.key] for one in customers), self.answered[case]
             if not answered <= total <= answered + self.abandoned[case]:
@@ -114,7 +116,7 @@ def move(server: Keyledger, cores: tuple[int, ...]) -> None:
 
 def measure(arguments: argparse.Namespace) -> tuple[dict[str, Rounds], dict[str, Round]]:
     """Returns the rounds by node, and the figures of the distant edge by case."""
-    chosen = arguments.paying or CASES
+    chosen = arguments.paying or USUAL_CASES
     cases = [UNLIMITED, *(case for case in PLANS if case in chosen)]
     with temporary_directory(arguments.directory) as directory, contextlib.ExitStack() as running:
         redis = None
@@ -151,7 +153,8 @@ def print_rounds(node: str, rounds: Rounds) -> None:
         values = [factor * one[name] for one in rounds[case] if name in one]
         return str(spread(values)) if values else "-"
 
-    bases = [base for base in (UNLIMITED, REDIS) if base in rounds]
+    rivals = ("overdraft", "customer") if "named" in rounds else ()
+    bases = [base for base in (UNLIMITED, *rivals, REDIS) if base in rounds]
     head = [node, "checks/s", *(f"/ {base}" for base in bases)]
     rows = [
         [case, cell(case, "per_second")]
