@@ -12,7 +12,10 @@ Facts MeterModel::take(Step& step) {
     while (bills_.back().time.until <= step.at) {
         pass_time(bills_.back().time.until);
         bills_.push_back({billing_.around(now_)});
-        if (!next_plan_.empty()) plan_since_[now_] = std::exchange(next_plan_, {});
+        if (!next_plan_.empty()) {
+            plan_until_[now_] = plan_since_.rbegin()->second;
+            plan_since_[now_] = std::exchange(next_plan_, {});
+        }
         follow_terms();
     }
     pass_time(step.at);
@@ -105,7 +108,13 @@ MeterModel::Count MeterModel::room_in_limit(Time time) const {
     const Interval window = main_->calendar.around(time);
     const Count open = window.contains(now_) ? open_overage_ : 0;
     const Count counted = units_in(window) - units_in(window, from_credits) - open;
-    return std::max<Count>(main_->limit - counted, 0);
+    const auto former = plan_until_.upper_bound(time);
+    if (window.contains(now_) || former == plan_until_.end())
+        return std::max<Count>(main_->limit - counted, 0);
+    // A next plan doesn't change the limit of a window that has ended.
+    const auto plan = plans_.find(former->second);
+    if (plan == plans_.end() || plan->second.empty()) return INT64_MAX;
+    return std::max<Count>(plan->second.at("main").limit - counted, 0);
 }
 
 // With the overage that is still allowed.

@@ -55,6 +55,7 @@ private:
     Time now_ = opening, removed_before_{};
     std::map<std::string, std::map<std::string, Allowance>> plans_;
     std::map<Time, std::string> plan_since_{{Time{}, ""}};
+    std::map<Time, std::string> plan_until_;  // those that a next plan has ended
     std::string next_plan_;
     std::optional<Time> billing_day_;
     std::optional<Count> cap_;
