@@ -25,7 +25,7 @@ void add_to_count(std::uint64_t& count, std::integral auto units) {
     count = static_cast<std::uint64_t>(std::clamp<std::int64_t>(sum, 0, credits_max));
 }
 
-// Makes one change of those in each stretch of time that statements and buckets tell apart.
+// Many changes become one for each stretch of time that statements and buckets tell apart.
 class LotChanges {
 public:
     LotChanges(std::span<const Timestamp> cuts, const UnitsAnswer& found, Timestamp now)
@@ -37,8 +37,12 @@ public:
 
     // Refunds the units, unless they `become` paid in another way.
     void add(const Lot& lot, std::uint64_t units, std::optional<Paid> become) {
-        const Timestamp start = std::max<Timestamp>(std::chrono::floor<std::chrono::days>(lot.last),
-                                                    *std::prev(cuts_.upper_bound(lot.last)));
+        // A few keep their own times, so that a late report can't come between their units.
+        constexpr std::size_t single_changes_max = 32;
+        Timestamp start = lot.last;
+        if (all.size() >= single_changes_max)
+            start = std::max<Timestamp>(std::chrono::floor<std::chrono::days>(start),
+                                        *std::prev(cuts_.upper_bound(start)));
         // A change concerns the newest units up to its time, so a merged one would pay all of them.
         const bool pays_part = become && units < lot.units;
         const auto [place, is_new] =

@@ -175,6 +175,20 @@ TEST_CASE("a meter's quotas and statements are those of a plain list of units", 
     compare_histories(random_metered_steps);
 }
 
+TEST_CASE("a late report on a meter loses nothing to an earlier refund", "[figures]") {
+    Step plan{.act = Act::edit_plan, .plan = "free", .is_metered = true};
+    plan.named_quotas["main"] = {50, {Every::day, "Asia/Kolkata"}};  // from 18:30 UTC
+    const auto emails = [](Act act, std::int64_t units, std::optional<Time> time = {}) {
+        return Step{.act = act, .who = ann_live, .units = units, .time = time, .is_metered = true};
+    };
+    Story story;
+    story.then(plan).on(February / 10, 1h).then(emails(Act::charge, 4));
+    story.on(February / 10, 19h + 2min).then(emails(Act::charge, 6));
+    story.on(February / 10, 23h).then(emails(Act::refund, 7));
+    story.then(emails(Act::report, 11, Date(2027y / February / 10) + 19h + 22min));
+    story.on(February / 11, 2h).choose("free").shows({{"ann.named.main.used", "11"}});
+}
+
 TEST_CASE("a statement sets prepaid units apart", "[figures]") {
     Story story = with_credits(100, Every::month);
     story.on(February / 10).then(Act::check, ann_live, 400).on(March / 1);
