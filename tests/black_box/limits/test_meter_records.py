@@ -86,7 +86,7 @@ class Past(MeterSteps, TerminalCase):
         self.assertEqual(charge["meters"], [{"meter": "emails", "units": 15}])
         self.assertEqual(denial["exceeded"], "mail")
         causes = self.cli("usage", "refusals", "--workspace", home, "--owner", "ada", "-o", "table")
-        self.assertRegex(causes.stdout, "account +mail")
+        self.assertRegex(causes.stdout, r" LIMIT\nquota_exceeded +account .* mail\n")
 
     def test_the_past_has_the_balance_of_a_meter_that_was_idle_for_long(self) -> None:
         ada, key = self.subscribe(self.workspace(), mail=named("emails", 10))
