@@ -1,6 +1,7 @@
 """The leader, the metrics and `doctor` tell what a light edge really does."""
 
 import contextlib
+import time
 
 from harness.light_edge import LightEdge
 from harness.program import eventually, run_program
@@ -27,6 +28,7 @@ class CutOff(LeaseCase):
         self.wire.cut()
         self.wait_for_state("silent")
         self.far.wait_until_stale()
+        stale_since = time.monotonic()
 
         other.kill()
         eventually(
@@ -35,7 +37,10 @@ class CutOff(LeaseCase):
             "the end of an edge that fell silent later",
         )
         self.assertEqual(self.listed()["state"], "silent")
-        self.assertTrue(3000 < self.far.metric(TIME_LEFT) < 3596)
+        at_most = 3600 - (time.monotonic() - stale_since)
+        left = self.far.metric(TIME_LEFT)
+        self.assertLess(left, at_most)
+        self.assertGreater(left, 3000)
 
         refused, declined, stale = counts(self.far)
         self.assertEqual(outcome(self.far, self.one_key), "valid")
