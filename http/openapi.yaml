@@ -2807,7 +2807,7 @@ paths:
         invited, and the workloads whose trust they set. It ends the tokens of edge groups that they created or
         rotated, and deletes webhooks whose secret they saw or whose URL they set. Edits of the identity document,
         added nodes, widened or resumed administrators, and people who came in by their sign-on rules are only listed
-        for review.
+        for review. `endWidened` ends those administrators too, and `endRules` removes those rules.
 
         A suspended invitation stays suspended, because revoking it would lift its block.
       parameters:
@@ -6868,6 +6868,9 @@ paths:
         16 MiB, `key` leaves out the checks and says so in `remark`; if its changes alone do, the response is 400.
         `access-log` has a `remark` if retention has removed reads of its period.
 
+        If the ledger may lack something that a report rests on, as after a restore, the head's `title` names the
+        periods after `. Unknown: `. The report `unknown` lists them all, with `cause`, `from`, `until` and `missing`.
+
         In `revocations`, `refusedAfter` and `acceptedAfter` count the denied and allowed checks after the revocation,
         over all of the key's tokens and sessions. `acceptedAfterMs` says how late an allowed one was. Tokens that
         ended alone get a row with `oldTokens`. If a row has `unknown`, its counts are null, and `refusedAtLeast` and
@@ -6880,7 +6883,7 @@ paths:
           description: The name of the report.
           schema:
             type: string
-            enum: [inventory, dormant, over-age, no-expiry, over-lifetime, privileged, revocations, access-log, integrity, access, key, review, requests]
+            enum: [inventory, dormant, over-age, no-expiry, over-lifetime, privileged, revocations, access-log, integrity, access, key, review, requests, statements, unknown]
         - name: id
           in: query
           description: The key or review, for the reports `key` and `review`.
@@ -6898,7 +6901,7 @@ paths:
             type: string
         - name: since
           in: query
-          description: For `revocations`, `access`, `access-log` and `requests`.
+          description: For `revocations`, `access`, `access-log`, `requests`, `statements` and `unknown`.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: until
@@ -8182,6 +8185,52 @@ paths:
           $ref: '#/components/responses/DetailsRemoved'
         '405':
           $ref: '#/components/responses/MethodNotAllowed'
+  /v1/ledger/salts:
+    get:
+      tags: [Proofs]
+      operationId: listSalts
+      summary: List personal values with their salts
+      description: |
+        Scope `events:read`. In place of a personal value, an event holds the SHA-256 of a salt followed by that
+        value. With the salt, an export confirms the value. Erased values are left out, and so are keys and events
+        that don't exist or that the caller may not read. `limit` counts events, each of which may have several items.
+      parameters:
+        - name: keys
+          in: query
+          description: Key IDs, separated by commas. Lists every name and owner that they have had.
+          schema:
+            type: string
+            pattern: '^key_[0-7][0-9A-HJKMNP-TV-Z]{25}(,key_[0-7][0-9A-HJKMNP-TV-Z]{25})*$'
+        - name: events
+          in: query
+          description: Seqs, separated by commas. Lists their reasons, and their actors' addresses and current names.
+          schema:
+            type: string
+            pattern: '^[0-9]{1,19}(,[0-9]{1,19})*$'
+        - $ref: '#/components/parameters/limitParam'
+        - $ref: '#/components/parameters/cursorParam'
+      responses:
+        '200':
+          description: One page. An actor's name may be listed more than once.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SaltPage'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/MethodNotAllowed'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
   /v1/ledger/receipts/{seq}:
     parameters:
       - name: seq
@@ -11688,6 +11737,9 @@ components:
         - `NoticeRaised`: the type of a `notice` about `keyId` that no other event causes, and its values
         - `DeliveriesStated`: the `cursor` of a webhook, the notices that are set `aside`, and those that were
           given up since the last such event (`givenUp`); `gone` is there if the receiver has answered 410
+        - `UsageGap` of `node` "0": events of any type may be missing between `from` and `until`. It has a `cause`
+          (`restore` or `recovery`), the number of `keptEvents`, and for a restore the `backup`: when it was `made`,
+          and the `size` of its checkpoint
         - `EdgeGroupSet`: all settings of the edge group `groupId`, or that it is `removed`
         - `EdgeStarted`: a light `edge` began the run `boot`, with its `groupId` and `publicKey`
         - `EdgeStopped`: that run ended; unless it is `clean`, a `UsageGap` precedes this event
@@ -15226,6 +15278,18 @@ components:
         suspend:
           type: [boolean, 'null']
           description: Suspend the administrator instead of revoking them.
+        endWidened:
+          type: [boolean, 'null']
+          description: |
+            Also revoke the admin keys, people and workloads that they widened or resumed. A widened invitation is
+            suspended instead, and so are the open invitations of those who are revoked. It can't be combined with
+            `force`.
+        endRules:
+          type: [boolean, 'null']
+          description: |
+            Also list and remove the entries of `sso.roles` that they added or widened. That needs the authority to
+            set the identity document. It signs all people out, so it happens with the last page, or with the first if
+            `customerKeys` is `keep`. A caller who is signed out gets no `nextCursor`.
         keep:
           type: [array, 'null']
           maxItems: 1000
@@ -15259,7 +15323,7 @@ components:
         kind:
           type: string
           enum: [admin_key, invitation, person, workload, customer_key, edge_group, webhook,
-                 identity_edit, node, widening]
+                 identity_edit, node, widening, sign_on_rule]
         id:
           type: [string, 'null']
         name:
@@ -15282,8 +15346,12 @@ components:
           description: '`retire` ends only replaced tokens. `review` is left to you.'
         obstacle:
           type: string
-          enum: [ends_caller, beyond_authority]
-          description: Why the caller can't take that action.
+          enum: [ends_caller, beyond_authority, last_administrator]
+          description: Why the caller can't take that action. `last_administrator` appears only with `endWidened`.
+        why:
+          type: string
+          enum: [would_widen]
+          description: The sign-on rule stays, because its removal could give somebody more access.
     DescendantPage:
       type: object
       required: [items, nextCursor]
@@ -16013,6 +16081,19 @@ components:
             their disks.
           items:
             $ref: '#/components/schemas/ErasureNode'
+        feedCopies:
+          type: array
+          description: |
+            Edge groups that may have had the data, and have no running edge. If they used `--feed-copy`, delete that
+            file: `finished` doesn't cover it. Absent if there are none.
+          items:
+            type: object
+            required: [groupId, name]
+            properties:
+              groupId:
+                type: string
+              name:
+                type: string
         notErased:
           type: array
           description: |
@@ -16029,6 +16110,7 @@ components:
             - `identity_rules`: the identity document, and the claims that workloads trust
             - `session_marks`: hashes of the erased names, keyed with the signing key, that end portal sessions
             - `log_files`, `backups`, `exports`: copies outside of the ledger
+            - `feed_copies`: the `--feed-copy` files of stopped edges; listed once an edge has had disclosed values
           items:
             type: string
     RemainingValue:
@@ -16337,6 +16419,35 @@ components:
               minLength: 1
               maxLength: 200
         - $ref: '#/components/schemas/Remarks'
+    SaltedValue:
+      type: object
+      description: A personal value that the event `seq` commits to. Names and owners have a `keyId`.
+      required: [seq, name, salt, value]
+      properties:
+        seq:
+          $ref: '#/components/schemas/Seq'
+        keyId:
+          $ref: '#/components/schemas/KeyId'
+        name:
+          type: string
+          description: Which of the event's values it is.
+          enum: [name, owner, actorAddress, reason]
+        salt:
+          type: string
+          description: 32 bytes in base64.
+        value:
+          type: string
+          description: The value itself.
+    SaltPage:
+      type: object
+      required: [items, nextCursor]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/SaltedValue'
+        nextCursor:
+          $ref: '#/components/schemas/NextCursor'
     AccessPage:
       type: object
       required: [items, nextCursor]

@@ -54,6 +54,8 @@ add_library(ledger STATIC
     log/export_cursor.cpp
     log/export_directory.cpp
     log/export_log.cpp
+    log/export_partial.cpp
+    log/export_proof.cpp
     log/sorted_runs.cpp
     log/file_checksum.cpp
     log/file_owner.cpp
@@ -102,6 +104,7 @@ add_library(ledger STATIC
     policy/billing.cpp
     policy/customer_calendar.cpp
     policy/circumstances.cpp
+    policy/last_administrator.cpp
     policy/ledger_view.cpp
     decide/decide_sessions.cpp
     decide/decide_identity.cpp
@@ -135,6 +138,7 @@ add_library(ledger STATIC
     policy/admission.cpp
     policy/erased_blocks.cpp
     policy/rule_authors.cpp
+    policy/rule_removal.cpp
     policy/spending.cpp
     policy/token_bounds.cpp
     decide/decide_retention.cpp
@@ -165,6 +169,7 @@ add_library(ledger STATIC
     rules/event.cpp
     rules/evolve.cpp
     rules/ledger_state.cpp
+    rules/lost_history.cpp
     log/feed_heads.cpp
     values/derived_token.cpp
     values/identifiers.cpp

@@ -72,6 +72,7 @@ if(KEYLEDGER_TESTS)
         ledger/decide/decide_administrators_test.cpp
         ledger/decide/decide_edges_test.cpp
         ledger/decide/decide_erasures_test.cpp
+        ledger/decide/rule_removal_test.cpp
         ledger/decide/decide_import_test.cpp
         ledger/decide/decide_keys_test.cpp
         ledger/decide/decide_nodes_test.cpp
@@ -170,6 +171,7 @@ if(KEYLEDGER_TESTS)
         ledger/stored/event_schema_test.cpp
         ledger/stored/event_spelling_test.cpp
         ledger/rules/event_test.cpp
+        ledger/rules/lost_history_test.cpp
         ledger/stored/golden_events_test.cpp
         ledger/stored/leaf_links_test.cpp
         ledger/log/log_rows_test.cpp
@@ -219,6 +221,7 @@ if(KEYLEDGER_TESTS)
         tools/read_file_test.cpp
         tools/reading_pace_test.cpp
         tools/report_folds_test.cpp
+        tools/unknown_periods_test.cpp
         tools/report_form_test.cpp
         tools/settings_check_test.cpp
         tools/settings_test.cpp

@@ -32,6 +32,10 @@ struct LostHistory {
     friend bool operator==(const LostHistory&, const LostHistory&) = default;
 };
 
+// The request ID of a LogKeyRotated that begins a separate ledger with all events of the old one.
+// Without it, the event would look like a restore by a version that wrote no record.
+inline constexpr std::string_view nothing_lost_request_id = "nothing-lost";
+
 std::string lost_history_request_id(const LostHistory& lost);
 // Nothing for any other event. A gap of node 0 with an unreadable request ID counts as a recovery.
 std::optional<LostHistory> lost_history_in(const Event& event);

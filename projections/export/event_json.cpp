@@ -1,5 +1,6 @@
 #include "projections/export/event_json.hpp"
 
+#include "ledger/rules/lost_history.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/traded_units.hpp"
 #include "ledger/stored/personal.hpp"
@@ -55,6 +56,7 @@ public:
         writer_.key("data").begin_object();
         std::visit([&](const auto& body) { members(body); }, event.body);
         if (continues_meters(event)) writer_.field("continues", true);
+        if (const auto lost = lost_history_in(event)) write_loss(*lost);
         writer_.end_object();
         writer_.field("leafHash", to_base64(view_of(leaf_hash)));
         write_texts(writer_.key("erased"), erased_);
@@ -169,6 +171,13 @@ private:
         writer_.field("from", gap.from).field("until", gap.until);
     }
 
+    void write_loss(const LostHistory& lost) {
+        writer_.field("cause", ledger::to_text(lost.cause)).field("keptEvents", lost.kept);
+        if (lost.cause != LossCause::restore) return;
+        writer_.key("backup").begin_object();
+        writer_.field("made", lost.backup_made).field("size", lost.backup_size).end_object();
+    }
+
     void members(const FormatRaised& e) { writer_.field("format", e.format()); }
 
     void members(const SettingsStated& stated) {
@@ -247,9 +256,7 @@ private:
             .field("cosigner", added.cosigner);
     }
 
-    void members(const NodeRemoved& removed) {
-        writer_.field("node", number_text(removed.node));
-    }
+    void members(const NodeRemoved& removed) { writer_.field("node", number_text(removed.node)); }
 
     void members(const QuotaLeased& leased) {
         write_holder(leased.of_key, leased.holder);

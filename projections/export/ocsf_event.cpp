@@ -54,18 +54,24 @@ bool gives_units_back(const KeysUsed& used) {
 
 Activity activity_of(NoticeType notice) {
     switch (notice) {
-        case NoticeType::created: return created;
+        case NoticeType::created:
+            return created;
         case NoticeType::updated:
-        case NoticeType::rotated: return updated;
-        case NoticeType::suspended: return suspended;
-        case NoticeType::resumed: return resumed;
-        case NoticeType::revoked: return disabled;
+        case NoticeType::rotated:
+            return updated;
+        case NoticeType::suspended:
+            return suspended;
+        case NoticeType::resumed:
+            return resumed;
+        case NoticeType::revoked:
+            return disabled;
         case NoticeType::expiring:
         case NoticeType::quota_reached:
         case NoticeType::break_glass_used:
         case NoticeType::review_overdue:
         case NoticeType::unused:
-        case NoticeType::used_after_end: break;
+        case NoticeType::used_after_end:
+            break;
     }
     return log_stated;
 }
@@ -154,9 +160,11 @@ Ending ending_of(const KeysUsed& used) {
 
 Ending ending_of(const EventBody& body) {
     if (const auto* used = std::get_if<KeysUsed>(&body)) return ending_of(*used);
-    if (std::holds_alternative<UsageGap>(body)) {
-        return {
-            .status = failure, .severity = low, .detail = "some checks may not have been recorded"};
+    if (const auto* gap = std::get_if<UsageGap>(&body)) {
+        return {.status = failure,
+                .severity = low,
+                .detail = gap->node == 0 ? "a restore or recovery may have lost events of any type"
+                                         : "some checks may not have been recorded"};
     }
     const auto* request = std::get_if<RequestAnswered>(&body);
     if (!request || !request->is_refused()) return {};

@@ -23,9 +23,9 @@ WorkspaceDocument system_document() {
     document.environments.push_back({.name = std::string(admin_environment),
                                      .tag = std::string(admin_environment),
                                      .rate_limit = {}});
-    for (const char* scope : {"workspaces:read", "workspaces:write", "keys:read", "keys:write",
-                              "keys:verify", "events:read", "cluster:read", "cluster:write",
-                              "portal:write", "reviews:write"}) {
+    for (const char* scope :
+         {"workspaces:read", "workspaces:write", "keys:read", "keys:write", "keys:verify",
+          "events:read", "cluster:read", "cluster:write", "portal:write", "reviews:write"}) {
         document.scopes.push_back({.name = scope, .description = ""});
     }
     return document;
@@ -96,8 +96,7 @@ Bootstrapped begin_ledger(EventLog& log, const Clock& clock, Random& random,
     }
     all.push_back(of_system(RecordStop{{.node = node, .boot = 1}}, ""));
     std::vector<Row> rows{row_of_node_id(node)};
-    if (format.is_open)
-        rows.push_back({Family::meta, std::string(format_open_row), {}});
+    if (format.is_open) rows.push_back({Family::meta, std::string(format_open_row), {}});
     TRY(log.change({.erased = {}, .written = std::move(rows)}, Durability::deferred));
     Tables tables;
     TRY(write_all(log, tables, clock, random, all));
@@ -135,9 +134,10 @@ Bootstrapped add_root_key(EventLog& log, Tables& tables, const Clock& clock, Ran
 
 Result<void, LogFault> state_other_key(EventLog& log, Tables& tables, const Clock& clock,
                                        Random& random, const LogKeyRotated& rotated,
-                                       const std::string& reason) {
+                                       const std::string& reason, std::string_view request_id) {
     std::vector<Submission> all;
     all.push_back(of_system(RotateLogKey{rotated, true}, reason));
+    all.back().request_id = request_id;
     return as_log_result(write_all(log, tables, clock, random, all),
                          "the ledger refused to record its new signing key");
 }

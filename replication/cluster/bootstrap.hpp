@@ -62,8 +62,7 @@ struct FirstFormat {
 // root key is a new one where none is given.
 Bootstrapped begin_ledger(EventLog& log, const Clock& clock, Random& random,
                           const std::vector<WorkspaceDocument>& workspaces = {},
-                          std::optional<MintedRootKey> root = {},
-                          FirstFormat format = {});
+                          std::optional<MintedRootKey> root = {}, FirstFormat format = {});
 
 // One more key with all rights, whatever the others are.
 CreateKey create_root_key(WantedRootKey wanted);
@@ -75,7 +74,7 @@ Bootstrapped add_root_key(EventLog& log, Tables& tables, const Clock& clock, Ran
 // says in the ledger that the new key signs from here on, and why.
 Result<void, LogFault> state_other_key(EventLog& log, Tables& tables, const Clock& clock,
                                        Random& random, const LogKeyRotated& rotated,
-                                       const std::string& reason);
+                                       const std::string& reason, std::string_view request_id = {});
 
 // The same for a log with fewer events than the one that it was made from: says which details that
 // one had removed.

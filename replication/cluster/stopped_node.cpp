@@ -1,5 +1,6 @@
 #include "replication/cluster/stopped_node.hpp"
 
+#include "ledger/log/tree_rows.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_tail.hpp"
 
@@ -85,6 +86,26 @@ Result<void, LogFault> take_whole_raft_log(EventLog& log, Tables& tables) {
     return {};
 }
 
+Result<void, LogFault> record_lost_history(EventLog& log, Tables& tables, const Clock& clock,
+                                           Random& random, const LostHistory& lost) {
+    if (!TreeWriter::open(log)) return LogFault{"the stored tree does not match the events"};
+    if (cluster_id(log)) {
+        auto node = TRY(StoppedNode::open(log, tables, clock, random));
+        const auto written = node->commit_loss(lost);
+        if (written) return {};
+        return LogFault{reason_of(written.error(), "the ledger refused to record its loss")};
+    }
+    // Founding a cluster would put the removals of the former nodes before the record.
+    AppliedSignal signal(tables);
+    Applier applier(log, tables, signal);
+    BatchBuilder builder(log, tables, clock, random);
+    builder.clear();
+    builder.add_loss(lost);
+    TRY(log.append(builder.batch()));
+    applier.show(builder.events());
+    return forget_cluster(log);  // syncs, and notes that no server could have signed the record
+}
+
 StoppedNode::StoppedNode(EventLog& log, Tables& tables, const Clock& clock, Random& random)
     : signal_(tables), applier_(log, tables, signal_), builder_(log, tables, clock, random) {}
 
@@ -107,6 +128,12 @@ Result<std::unique_ptr<StoppedNode>, LogFault> StoppedNode::open(EventLog& log, 
 Result<void, NotWritten> StoppedNode::commit(const std::vector<Submission>& all) {
     builder_.clear();
     for (const Submission& submission : all) TRY(builder_.add(submission));
+    return write_batch();
+}
+
+Result<void, NotWritten> StoppedNode::commit_loss(const LostHistory& lost) {
+    builder_.clear();
+    builder_.add_loss(lost);
     return write_batch();
 }
 

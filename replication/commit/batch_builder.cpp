@@ -5,6 +5,7 @@
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/log/idempotency_row.hpp"
 #include "ledger/log/read_watch.hpp"
+#include "ledger/policy/circumstances.hpp"
 #include "ledger/policy/customer_meters.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/sign_in.hpp"
@@ -273,6 +274,16 @@ void BatchBuilder::end_uses() {
     OpenUses uses = std::move(*uses_);
     uses_.reset();
     seal({}, {&uses.event, 1}, uses.newest);
+}
+
+void BatchBuilder::add_loss(LostHistory lost) {
+    end_uses();
+    lost.kept = growing_.view().next_seq();
+    Submission own;
+    own.request_id = lost_history_request_id(lost);
+    const Timestamp until = now();
+    Draft gap = on_ledger_stream(UsageGap{.from = growing_.view().ledger_time(), .until = until});
+    seal(own, {&gap, 1}, until);
 }
 
 Result<Receipt> BatchBuilder::add(const Submission& submission, Readings* readings) {

@@ -7,6 +7,7 @@
 #include "ledger/decide/decide.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/rules/command.hpp"
+#include "ledger/rules/lost_history.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/commit/growing_batch.hpp"
 #include "replication/disk/disk_level.hpp"
@@ -62,6 +63,10 @@ public:
     static bool may_share(const Submission& submission) {
         return !submission.idempotency && std::holds_alternative<UseKey>(submission.command);
     }
+
+    // Adds the record of a restore or recovery, with the cause and the backup of `lost`. This is
+    // deliberately not a command, so that no caller, node or edge can submit it.
+    void add_loss(LostHistory lost);
 
     GrowingBatch& growing() { return growing_; }
     const LogBatch& batch() const { return growing_.batch(); }

@@ -87,6 +87,7 @@ add_library(tools_server STATIC
     datadir/newest_backup.cpp
     datadir/regular_files.cpp
     datadir/safeguards.cpp
+    datadir/served_backup.cpp
     datadir/trial_copy.cpp
     datadir/wanted_root_key.cpp
     demo/demo_ledger.cpp
@@ -168,6 +169,7 @@ add_library(tools_commands STATIC
     audit/file_trust.cpp
     audit/heads_file.cpp
     audit/reading_pace.cpp
+    audit/signed_loss.cpp
     audit/watch_state.cpp
     audit/watched_server.cpp
     backup/backup.cpp
@@ -259,6 +261,7 @@ add_library(tools_commands STATIC
     leaks/leaked_tokens.cpp
     leaks/masked_tokens.cpp
     offline/folder_proof.cpp
+    offline/personal_check.cpp
     offline/report_comparison.cpp
     offline/saved_report.cpp
     offline/saved_review.cpp
@@ -280,6 +283,8 @@ add_library(tools_commands STATIC
     program/retention_commands.cpp
     program/review_commands.cpp
     program/webhook_commands.cpp
+    report/folder_salts.cpp
+    report/personal_cells.cpp
     report/report_flags.cpp
     report/report_output.cpp
     program/usage_commands.cpp

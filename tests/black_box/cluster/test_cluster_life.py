@@ -373,6 +373,9 @@ class LastResort(ClusterCase):
         self.cluster.wait_until_applied()
         self.assertEqual(self.code(left, key.token), "valid")
         self.assertEqual([node["id"] for node in left.status()["nodes"]], [left.status()["self"]])
+        events = left.root().get("/v1/events?type=UsageGap").json["items"]
+        gaps = [event["data"] for event in events]
+        self.assertEqual([gap["cause"] for gap in gaps if gap["node"] == "0"], ["recovery"])
         self.expect(left.root().post(f"/v1/keys/{key.id}:revoke", {}))
         self.assertEqual(self.code(left, key.token), "revoked")
         self.assertNotEqual(left.client().get("/checkpoint").body.split(b"\n")[0], origin)

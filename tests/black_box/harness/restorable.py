@@ -1,5 +1,6 @@
 """Shows that a ledger which a test leaves behind would survive the loss of its disk."""
 
+import json
 import pathlib
 import re
 import tempfile
@@ -7,7 +8,19 @@ import unittest
 
 from harness.program import run_program
 
-VERDICT = re.compile(r"^verified: ([\d,]+) events.* root (\S+)", re.MULTILINE)
+VERDICT = re.compile(r"^verified: ([\d,]+) events", re.MULTILINE)
+
+
+def stored_events(data: pathlib.Path, *flags: object) -> list[dict]:
+    result = run_program("audit", "export", "--data", data, *flags)
+    assert result.returncode == 0, result
+    return [json.loads(line) for line in result.stdout.split("\n") if line]
+
+
+def recorded_losses(data: pathlib.Path) -> list[tuple[str, int]]:
+    """The cause of each restore or recovery, and the number of events that it kept."""
+    gaps = [event["data"] for event in stored_events(data) if event["type"] == "UsageGap"]
+    return [(gap["cause"], gap["keptEvents"]) for gap in gaps if gap["node"] == "0"]
 
 
 def assert_restorable(
@@ -23,18 +36,25 @@ def assert_restorable(
         case.assertEqual(result.returncode, 0, f"the ledger in {data}: {result}")
         return result.stdout
 
-    def verify(directory: pathlib.Path, *flags: object) -> tuple[int, str]:
+    def verify(directory: pathlib.Path, *flags: object) -> int:
         output = run("audit", "verify", "--data", directory, "--derived", *flags)
-        ((events, root),) = VERDICT.findall(output)
-        return int(events.replace(",", "")), root
+        (events,) = VERDICT.findall(output)
+        return int(events.replace(",", ""))
 
-    events, root = verify(data)
+    events = verify(data)
     with tempfile.TemporaryDirectory(prefix="keyledger-restorable-") as scratch:
         backup, restored = pathlib.Path(scratch, "backup"), pathlib.Path(scratch, "restored")
         run("backup", "--data", data, "--to", backup)
         run("restore", "--from", backup, "--data", restored)
-        restored_events, restored_root = verify(restored, "--checkpoint", data / "checkpoint")
-    # A restore also applies the events that were only in the node's Raft log.
-    case.assertGreaterEqual(restored_events, events, f"the restore of {data} lost events")
-    if restored_events == events:
-        case.assertEqual(restored_root, root, f"the restore of {data} has other events")
+        restored_events = verify(restored, "--checkpoint", data / "checkpoint")
+        # The checkpoint vouches for the signed events, so only the rest needs comparing.
+        signed = int((data / "checkpoint").read_text().split("\n")[1])
+        if signed < events:
+            rest = ("--from", signed, "--until", events - 1)
+            here, there = (
+                [event["leafHash"] for event in stored_events(one, *rest)]
+                for one in (data, restored)
+            )
+            case.assertEqual(there, here, f"the restore of {data} has other events")
+    # A restore adds its record, and applies the events that were only in the node's Raft log.
+    case.assertGreater(restored_events, events, f"the restore of {data} lost events")

@@ -5,6 +5,7 @@ import shutil
 
 from harness.cases import LedgerCase
 from harness.program import eventually, run_program
+from harness.restorable import recorded_losses
 
 CONFLICT, INTEGRITY = 5, 6
 
@@ -63,6 +64,7 @@ class DamagedTail(LedgerCase):
         self.assertTrue(lost, said)
         self.assertEqual(int(lost[2]), signed - 1)
         self.assertGreater(int(lost[1]), 0)
+        self.assertEqual(recorded_losses(self.data), [("recovery", int(lost[1]))])
         (aside,) = self.data.glob("damaged-*")
         self.assertIn(str(aside), said)
         self.assertEqual((aside / "ledger" / log.name).read_bytes(), damaged)
@@ -82,6 +84,7 @@ class DamagedTail(LedgerCase):
         self.damage()
         said = self.recover("--checkpoint", kept)
         self.assertIn("none of them was signed", said)
+        self.assertEqual([cause for cause, _ in recorded_losses(self.data)], ["recovery"])
         self.assertEqual((self.data / "checkpoint").read_bytes(), kept.read_bytes())
         self.assert_serves()
 

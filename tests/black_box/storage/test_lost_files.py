@@ -5,6 +5,7 @@ import shutil
 
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
+from harness.restorable import recorded_losses
 
 from storage.backups import CONFLICT, INTEGRITY, SUCCESS, BackupCase
 
@@ -53,6 +54,7 @@ class LostFiles(BackupCase):
 
         said = self.done("recover", "--lost-log-key", "--origin", "keys.example/next")
         self.assertIn("tell auditors", said)
+        self.assertEqual(recorded_losses(self.data), [])
         new = re.search(r"^keys\.example/next\+\S+$", said, re.MULTILINE)[0]
         self.assert_serves()
         self.done(
@@ -63,6 +65,7 @@ class LostFiles(BackupCase):
         (stated,) = self.root.get("/v1/events?type=LogKeyRotated").json["items"]
         self.assertEqual(stated["data"], {"before": self.vkey, "after": new})
         self.assertIn("lost", stated["reason"])
+        self.assertEqual(stated["requestId"], "nothing-lost")
         self.server.stop()
         self.done("recover", "--lost-log-key", status=CONFLICT)
 
@@ -85,6 +88,7 @@ class LostFiles(BackupCase):
             (self.data / name).unlink()
         self.assertIn("--lost-log-key", self.done("recover", "--lost-checkpoint", status=CONFLICT))
         self.assertIn("NOT PROVED", self.done("recover", "--lost-log-key"))
+        self.assertEqual([cause for cause, _ in recorded_losses(self.data)], ["recovery"])
         self.assert_serves()
 
     def test_a_signing_key_that_is_none_is_replaced_once_it_is_moved_away(self):
@@ -108,6 +112,7 @@ class LostFiles(BackupCase):
 
         said = self.done("recover", "--lost-checkpoint")
         self.assertIn("NOT PROVED", said)
+        self.assertEqual([cause for cause, _ in recorded_losses(self.data)], ["recovery"])
         self.assert_serves()
         self.done("audit", "verify", "--checkpoint", kept)
         self.server.start()

@@ -7,6 +7,7 @@
 #include "tools/keyledger/audit/audit.hpp"
 #include "tools/keyledger/audit/away_notice.hpp"
 #include "tools/keyledger/audit/event_watch.hpp"
+#include "tools/keyledger/audit/signed_loss.hpp"
 #include "tools/keyledger/audit/watch_state.hpp"
 #include "tools/keyledger/audit/watched_server.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
@@ -230,11 +231,17 @@ private:
         show(note);
         const auto written = replace_file(
             fork_file(), what + "\n\n" + to_text(state_.seen->note) + "\n" + note + "\n" + answer);
-        return say(line_,
-                   what + ", seen at " + to_rfc3339(system_clock().now()) +
-                       (written ? " (evidence saved in " + fork_file() + ")"
-                                : " (" + written.error().what + ")"),
-                   ExitCode::integrity);
+        say(line_,
+            what + ", seen at " + to_rfc3339(system_clock().now()) +
+                (written ? " (evidence saved in " + fork_file() + ")"
+                         : " (" + written.error().what + ")"),
+            ExitCode::integrity);
+        // This comes last, so that a slow server can't delay the evidence or the message.
+        if (const auto lost = find_signed_loss(server_, other.checkpoint.tree, tree().size))
+            say(line_,
+                to_text(*lost) + ". That may explain the fork, but doesn't show what was lost",
+                ExitCode::integrity);
+        return ExitCode::integrity;
     }
 
     const CommandLine& line_;

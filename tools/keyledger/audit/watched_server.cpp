@@ -43,9 +43,9 @@ HttpAnswer WatchedServer::ask(std::string target, const CallLimits& limits) {
     return client_.call(call, limits);
 }
 
-HttpAnswer WatchedServer::ask_entries(const Tile& bundle) {
+HttpAnswer WatchedServer::ask_with_key(std::string target) {
     HttpCall call;
-    call.target = tile_path(bundle);
+    call.target = std::move(target);
     return credential_.send(client_, call, {}, bundle_limits);
 }
 

@@ -44,8 +44,9 @@ public:
 
     bool has_token() const { return credential_.exists(); }
     HttpAnswer ask(std::string target, const CallLimits& limits = text_limits);
-    // Events as they are stored. The only question that needs the API key, and has it.
-    HttpAnswer ask_entries(const Tile& bundle);
+    // Only requests for events need the API key, and only they get it.
+    HttpAnswer ask_with_key(std::string target);
+    HttpAnswer ask_entries(const Tile& bundle) { return ask_with_key(tile_path(bundle)); }
     // Whether the first events of `newer` are those of `older`, which is smaller and not empty.
     ConsistencyAnswer ask_consistency(const TreeHead& older, const TreeHead& newer);
     ServerCall ask_inclusion(InclusionQuery query);

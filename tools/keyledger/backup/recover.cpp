@@ -8,6 +8,7 @@
 #include "tools/keyledger/backup/recover_lost_file.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
 #include "tools/keyledger/backup/recovery_steps.hpp"
+#include "tools/keyledger/backup/restored_ledger.hpp"
 #include "tools/keyledger/backup/salvaged_ledger.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
@@ -130,13 +131,15 @@ Result<std::string, Failure> recover_before_damage(const CommandLine& line, cons
     std::optional<VerifierKey> other;
     if (is_other_log) {
         const SignerKey key = TRY(key_of_recovery(data, origin));
-        const auto recovered =
-            TRY(recover_ledger(left.log(), before.text(), key.verifier(),
-                               "continued with the events before damage to its files"));
+        const auto recovered = TRY(recover_ledger(
+            left.log(), before.text(), key.verifier(),
+            "continued with the events before damage to its files", loss_by_recovery));
         first = sign_checkpoint(recovered.tree, key);
         told += "this is now a separate ledger; its signing key is in " + signing_key_path(data) +
                 ", and its verifier key is:\n" + to_text(key.verifier()) + "\n";
         other = key.verifier();
+    } else {
+        TRY(record_loss_in(left.log(), loss_by_recovery));
     }
     TRY(left.take_place(before.keys));
     if (first) TRY(take_key_of_recovery(data, *first, *other));
@@ -171,7 +174,8 @@ Result<std::string, Failure> recover_alone(const CommandLine& line, const std::s
     const SignerKey key = TRY(key_of_recovery(data, origin));
     const VerifierKey& verifier = key.verifier();
     const auto recovered = TRY(recover_ledger(
-        log, before.text(), verifier, "recovered from one node after the other nodes were lost"));
+        log, before.text(), verifier, "recovered from one node after the other nodes were lost",
+        loss_by_recovery));
     const SignedNote first = sign_checkpoint(recovered.tree, key);
     if (const auto taken = take_key_of_recovery(data, first, verifier); !taken)
         return Failure{taken.error().what + "; fix this, then run the command again",

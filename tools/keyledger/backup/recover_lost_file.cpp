@@ -7,6 +7,7 @@
 #include "projections/replay/replay.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/cluster/bootstrap.hpp"
+#include "replication/cluster/stopped_node.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
@@ -14,6 +15,7 @@
 #include "tools/keyledger/datadir/checkpoint_age.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
+#include "tools/keyledger/datadir/served_backup.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -57,10 +59,11 @@ struct OtherLog {
 
 Result<OtherLog, Failure> go_on_as_other_log(const std::string& data, EventLog& log,
                                              const std::string& origin, const LogBefore& before,
-                                             const std::string& reason) {
+                                             const std::string& reason,
+                                             const std::optional<LostHistory>& lost) {
     const SignerKey key = TRY(key_of_recovery(data, origin));
     const VerifierKey& verifier = key.verifier();
-    const auto recovered = TRY(recover_ledger(log, before.text(), verifier, reason));
+    const auto recovered = TRY(recover_ledger(log, before.text(), verifier, reason, lost));
     const SignedNote first = sign_checkpoint(recovered.tree, key);
     if (const auto taken = take_key_of_recovery(data, first, verifier); !taken)
         return Failure{taken.error().what + "; fix this, then run the command again",
@@ -117,6 +120,8 @@ Result<void, Failure> sign_anew(const CommandLine& line, const std::string& data
     Tables tables;
     if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
         return Failure{*problem};
+    TRY(or_failure(
+        record_lost_history(log, tables, system_clock(), system_random(), loss_by_recovery)));
     // A rotation that the ledger has not heard of is stated too.
     const bool is_unsaid = keys.previous && tables.log_key() != current;
     const LogKeyRotated stated{
@@ -156,8 +161,12 @@ Result<std::string, Failure> recover_lost_key(const CommandLine& line, const std
                                      ? "the newest event before the recovery is from " +
                                            time_of_newest(log) + "\n" + std::string(not_proved)
                                      : std::string();
-    const auto other = TRY(go_on_as_other_log(
-        data, log, origin, before, "the signing key was lost; continued as a separate ledger"));
+    // A current checkpoint shows that only the key is lost, unless the directory is a backup.
+    std::optional<LostHistory> lost = unrecorded_restore(data, log);
+    if (!lost && !is_good_checkpoint(data, log, before)) lost = loss_by_recovery;
+    const auto other =
+        TRY(go_on_as_other_log(data, log, origin, before,
+                               "the signing key was lost; continued as a separate ledger", lost));
     return "recovered " + grouped(other.events) + " events\n" + unproved + told_of(other, data) +
            told_to_auditors(data, before, newest_of(trees), other.key);
 }
@@ -189,9 +198,9 @@ Result<std::string, Failure> recover_lost_checkpoint(const CommandLine& line,
     std::string told = "all " + grouped(log.next_seq()) +
                        " events are intact and in order, the newest from " + newest + "\n";
     if (line.has("origin")) {
-        const auto made =
-            TRY(go_on_as_other_log(data, log, origin, before,
-                                   "the last checkpoint was lost; continued as a separate ledger"));
+        const auto made = TRY(go_on_as_other_log(
+            data, log, origin, before,
+            "the last checkpoint was lost; continued as a separate ledger", loss_by_recovery));
         told += told_of(made, data);
     } else {
         TRY(sign_anew(line, data, log));

@@ -33,7 +33,9 @@ Result<void, Failure> take_events_behind(EventLog& log) {
     return {};
 }
 
-Result<void, Failure> go_on_alone(EventLog& log, Tables& tables, RecoveredLedger& recovered) {
+Result<void, Failure> go_on_alone(EventLog& log, Tables& tables,
+                                  const std::optional<LostHistory>& lost,
+                                  RecoveredLedger& recovered) {
     const std::uint64_t events = log.next_seq();
     // Without an id an earlier try has forgotten the cluster, and taken all that there was.
     if (cluster_id(log)) TRY(or_failure(take_whole_raft_log(log, tables)));
@@ -41,6 +43,8 @@ Result<void, Failure> go_on_alone(EventLog& log, Tables& tables, RecoveredLedger
     recovered.newest = tables.ledger_time();
     const std::size_t members = members_of(tables);
     TRY(or_failure(forget_cluster(log)));
+    if (lost)
+        TRY(or_failure(record_lost_history(log, tables, system_clock(), system_random(), *lost)));
     TRY(or_failure(found_if_none(log, tables, system_clock(), system_random())));
     recovered.nodes_removed = members - members_of(tables);
     return {};
@@ -49,17 +53,20 @@ Result<void, Failure> go_on_alone(EventLog& log, Tables& tables, RecoveredLedger
 }  // namespace
 
 Result<RecoveredLedger, Failure> recover_ledger(EventLog& log, const std::string& before,
-                                                const VerifierKey& after,
-                                                const std::string& reason) {
+                                                const VerifierKey& after, const std::string& reason,
+                                                const std::optional<LostHistory>& lost) {
     Tables tables;
     if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
         return Failure{*problem};
     RecoveredLedger recovered;
-    TRY(go_on_alone(log, tables, recovered));
     const LogKeyRotated rotated{.before = before, .after = to_text(after)};
+    // An interrupted attempt that recorded the new key has recorded the loss too.
+    const bool is_recorded = tables.log_key() == rotated.after;
+    TRY(go_on_alone(log, tables, is_recorded ? std::nullopt : lost, recovered));
     if (tables.log_key() != rotated.after) {
-        TRY(or_failure(
-            state_other_key(log, tables, system_clock(), system_random(), rotated, reason)));
+        TRY(or_failure(state_other_key(log, tables, system_clock(), system_random(), rotated,
+                                       reason,
+                                       lost ? std::string_view() : nothing_lost_request_id)));
     }
     const auto range = stored_range(log, log.next_seq());
     if (!range) return Failure{"the stored tree can't be read"};

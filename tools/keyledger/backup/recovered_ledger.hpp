@@ -5,10 +5,12 @@
 #include "ledger/base/time.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/proof/signed_note.hpp"
+#include "ledger/rules/lost_history.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace keyledger { inline namespace ledger {
@@ -16,6 +18,8 @@ class EventLog;
 }}  // namespace keyledger::ledger
 
 namespace keyledger { inline namespace tools {
+
+inline constexpr LostHistory loss_by_recovery{.cause = LossCause::recovery};
 
 struct RecoveredLedger {
     std::uint64_t events = 0;     // that it holds
@@ -26,10 +30,11 @@ struct RecoveredLedger {
 };
 
 // No server has the log open; `before` (the key of the log that it was) and `reason` stand in the
-// ledger. Each step can be done again. Else what is wrong.
+// ledger, and so does `lost`, if events may be missing. Each step can be done again. Else what is
+// wrong.
 Result<RecoveredLedger, Failure> recover_ledger(EventLog& log, const std::string& before,
-                                                const VerifierKey& after,
-                                                const std::string& reason);
+                                                const VerifierKey& after, const std::string& reason,
+                                                const std::optional<LostHistory>& lost);
 
 // The ledger in this directory is a copy: the nodes of its cluster go on without it. Gives how many
 // events it holds, with those that only its Raft log held; or what is wrong.

@@ -82,6 +82,7 @@ private:
     MayFail read_key();
     MayFail bring_all();
     MayFail bring_some();
+    LostHistory loss() const;
     void remove_unfinished() const;
 
     const CommandLine& line_;
@@ -91,8 +92,8 @@ private:
     const std::string data_, unfinished_;
     OpenedLedger source_;  // with --until: what the events come from
     KnownCluster cluster_;
-    RemovalsByDetails removals_{};        // from the backup's events
-    std::uint64_t events_ = 0;            // that are kept
+    RemovalsByDetails removals_{};  // from the backup's events
+    std::uint64_t events_ = 0;      // that are kept
     std::string told_of_erasures_, told_of_revocations_, told_of_seals_;
     bool is_other_log_ = false;           // it must not sign as the log that it was
     std::optional<SigningKeys> signing_;  // none: it can't be served yet
@@ -244,6 +245,12 @@ MayFail Restoration::bring_events() {
                        fetched_.erasures, until_ ? source_.log.get() : nullptr, told_of_erasures_);
 }
 
+LostHistory Restoration::loss() const {
+    return {.cause = LossCause::restore,
+            .backup_made = backup_.manifest().made,
+            .backup_size = backup_.checkpoint().checkpoint.tree.size};
+}
+
 MayFail Restoration::bring_all() {
     TRY(or_failure(make_private_directory(unfinished_)));
     ProgressLine progress;
@@ -267,7 +274,8 @@ MayFail Restoration::bring_all() {
     };
     TRY(look_into_it(look));
     events_ = TRY(leave_cluster(unfinished_));
-    return {};
+    const auto opened = TRY(or_failure(open_in(unfinished_, OpenOptions::Mode::existing)));
+    return record_loss_in(*opened, loss());
 }
 
 MayFail Restoration::bring_some() {
@@ -279,7 +287,7 @@ MayFail Restoration::bring_some() {
                        .bytes_done = done,
                        .bytes_all = total});
     };
-    return make_shorter_ledger(*source_.log, events_, unsaid_removals(removals_, events_),
+    return make_shorter_ledger(*source_.log, events_, loss(), unsaid_removals(removals_, events_),
                                unfinished_, show_progress);
 }
 
@@ -296,13 +304,14 @@ MayFail Restoration::bring_key() {
     return or_failure(replace_signing_key_file(signing_key_path(data_), *signing_));
 }
 
-// The backup's; of another log, its own over all that it holds.
+// A separate ledger signs all that it holds. Otherwise the first start signs the restore's record:
+// a copy that is only inspected or exported must not sign a fork of a ledger that still runs.
 MayFail Restoration::bring_checkpoint() {
     SignedNote note = backup_.checkpoint().note;
     if (is_other_log_) {
         const SignerKey& key = signing_->current;
         const TreeHead tree =
-            TRY(make_other_log(unfinished_, backup_.keys().front(), key.verifier()));
+            TRY(make_other_log(unfinished_, events_, backup_.keys().front(), key.verifier()));
         note = sign_checkpoint(tree, key);
     }
     return or_failure(write_checkpoint_file(checkpoint_path(data_), note));
@@ -328,6 +337,7 @@ std::string Restoration::summary() const {
                        told_of_retention(data_);
     const auto signers = checkpoint_signers(to_text(backup_.checkpoint().note), backup_.keys());
     text += "the backup was signed with key " + key_id_text(signers.front()) + "\n";
+    text += "event " + std::to_string(events_) + " records this restore for auditors\n";
     text += told_of_erasures_ + (is_other_log_ ? "" : told_of_webhooks(data_));
     if (is_other_log_)
         text += "this is now a separate ledger, no longer " + backup_.keys().front().name +

@@ -599,7 +599,25 @@ private:
         found_.clear();
     }
 
+    // Names the first restore or recovery after the shared events. Nothing depends on the response.
+    void name_loss() {
+        const HttpAnswer answer =
+            api_.ask_patiently(api_.call("GET", "/v1/events?type=UsageGap&limit=1000&from=" +
+                                                    std::to_string(lost_.shared_until)));
+        const JsonValue page = parse_answer(answer.body).value_or(json_object());
+        for (const JsonValue& event : items_at(page, "items")) {
+            const JsonValue& gap = value_at(event, "data");
+            if (!gap.find("cause")) continue;
+            api_.fail("event " + value_at(event, "seq").text + " of this ledger records a " +
+                          text_at(gap, "cause") + "; anything from " + text_at(gap, "from") +
+                          " to " + text_at(gap, "until") + " may be missing here",
+                      ExitCode::success);
+            return;
+        }
+    }
+
     ExitCode conclude() {
+        if (lost_.is_exact && other_losses_ + repairs_.size() + manual_.size() > 0) name_loss();
         if (lost_.is_exact && lost_.checks > 0)
             api_.fail(counted(lost_.checks, "check is", "checks are") + " only in the other copy",
                       ExitCode::success);

@@ -157,6 +157,8 @@ struct LossAdder {
         stamped(lost.identity.emplace()).after = data;
         return true;
     }
+    // A backup may have been restored only to be compared. The record of that isn't a lost change.
+    bool list_gap() const { return text_at(data, "node") == "0" || list(); }
     bool list() const {
         LostEvent& other = stamped(lost.others.emplace_back());
         other.type = text_at(event, "type");
@@ -199,7 +201,7 @@ constexpr LossRule loss_rules[] = {
     {EventsArchived::event_kind, &LossAdder::list},
     // The lost usage may be higher than the sum of the checks that the other copy still has.
     {DetailsRemoved::event_kind, &LossAdder::list},
-    {UsageGap::event_kind, &LossAdder::list},
+    {UsageGap::event_kind, &LossAdder::list_gap},
     {StatementsPosted::event_kind, &LossAdder::list},
 
     // A restored ledger is a new cluster.

@@ -9,6 +9,7 @@
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/living_cluster.hpp"
+#include "tools/keyledger/datadir/served_backup.hpp"
 #include "tools/keyledger/datadir/wanted_root_key.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
@@ -140,6 +141,8 @@ ExitCode recover(const std::string& data, RootKeyPlace& place) {
     if (const auto problem = problem_of(restored)) return say(*problem, ExitCode::integrity);
     if (const auto created = place.make(); !created)
         return say(created.error().what, ExitCode::error);
+    if (const auto recorded = record_use_of_backup(data, *ledger.log, tables); !recorded)
+        return say(recorded.error().what, ExitCode::error);
     const Bootstrapped made = add_root_key(*ledger.log, tables, system_clock(), system_random());
     if (made) return place.take(*made);
     return say(reason_of(made.error(), "the ledger refused a new root key"), ExitCode::error);
@@ -159,8 +162,7 @@ void print_next_steps(const Settings& settings) {
     if (!format.is_open && !format.has_audit_trail())
         print_error("It won't record admin requests until you run `keyledger ledger upgrade`.");
     print_error("Start the server, set KEYLEDGER_TOKEN to the root key, and create a workspace:");
-    print_error(
-        "  keyledger workspaces create acme --name Acme --prefix ac --environment live");
+    print_error("  keyledger workspaces create acme --name Acme --prefix ac --environment live");
 }
 
 MadeLedger make_configured_ledger(const Settings& settings, std::optional<MintedRootKey> root) {

@@ -9,6 +9,7 @@
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "tools/keyledger/datadir/directory_access.hpp"
+#include "tools/keyledger/datadir/served_backup.hpp"
 #include "tools/keyledger/datadir/trial_copy.hpp"
 #include "tools/keyledger/demo/demo_receiver.hpp"
 #include "tools/keyledger/profiles/profile.hpp"
@@ -146,6 +147,10 @@ StartedLedger start_ledger(const Settings& settings, Tables& tables, AppliedSign
         return refuse(ExitCode::configuration);
     }
     warn_of_ignored_edge(settings, *ledger.opened.log, logger);
+    if (ledger.quarantine.empty()) {
+        const auto recorded = record_use_of_backup(settings.data, *ledger.opened.log, tables);
+        if (!recorded) end_for(recorded.error(), logger);
+    }
     applier.emplace(*ledger.opened.log, tables, signal);
     if (!ledger.quarantine.empty()) return started;
     started.replica = open_replica(settings, ledger, tables, *applier, logger);

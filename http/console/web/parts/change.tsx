@@ -232,6 +232,8 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
       return reviewed(Array.isArray(data.items) ? data.items.filter(isRecord) : []);
     case 'ReviewClosed':
       return data.status === 'signed' ? text.changeReviewSigned : text.changeReviewCanceled;
+    case 'UsageGap':
+      return text.eventTypes[data.cause ? 'lostHistory' : type];
     case 'TokenKeySet':
       return data.publicKey ? text.eventTypes[type] : text.changeTokensEnded;
     default:

@@ -772,6 +772,7 @@ export const text = {
     WorkspaceChanged: t('Workspace changed', 'Cambio del espacio'),
     PlanSet: t('Plan created, changed or deleted', 'Alta, cambio o baja de un plan'),
     UsageGap: t('Some checks were not recorded', 'Faltan consultas en el registro'),
+    lostHistory: t('Restored: changes may be lost', 'Restauración: pueden faltar cambios'),
     FormatRaised: t('Format upgraded', 'Formato actualizado'),
     SettingsStated: t('Server settings', 'Ajustes del servidor'),
     LedgerStarted: t('Server started', 'Arranque del servidor'),
@@ -1168,6 +1169,7 @@ export const text = {
     ),
     '/v1/ledger/entries/{seq}': t('A single event', 'Un solo evento'),
     '/v1/ledger/receipts/{seq}': t('Receipt of an event', 'Recibo de un evento'),
+    '/v1/ledger/salts': t('Names and addresses', 'Nombres y direcciones'),
     '/v1/reviews/{id}/items': t('Keys of an access review', 'Claves de una revisión'),
     '/v1/reviews/{id}/receipts': t('Receipts of an access review', 'Recibos de una revisión'),
     '/v1/workspaces': t('Workspaces, as they were earlier', 'Espacios, en un momento anterior'),
@@ -1602,6 +1604,12 @@ export const text = {
   offboardRest: t('Offboard…', 'Dar de baja…'),
   offboardStays: t('stays; review it', 'se conserva; revíselo'),
   offboardEnd: t('End these too, for good', 'Anular también estos, para siempre'),
+  offboardWidened: t('End what they widened', 'Anular lo que amplió'),
+  offboardRules: t(
+    'Remove their sign-on rules and sign everybody out',
+    'Quitar sus reglas de acceso y cerrar todas las sesiones',
+  ),
+  offboardObstacle: t('you can’t end it', 'no puede anularlo'),
   offboardCustomers: t('Customers’ keys that they saw', 'Claves de clientes que vio'),
   offboardChoices: {
     keep: t('Keep', 'Conservar'),
@@ -1616,6 +1624,7 @@ export const text = {
     customer_key: t('Customer’s key', 'Clave de cliente'),
     edge_group: t('Edge group', 'Grupo de nodos ligeros'),
     webhook: t('Webhook', 'Webhook'),
+    sign_on_rule: t('Rule', 'Regla'),
     widening: t('Widened or resumed', 'Ampliado o reactivado'),
     identity_edit: t('Review the sign-on change in event', 'Revise el cambio de acceso del evento'),
     node: t('Review the node', 'Revise el nodo'),
@@ -1940,6 +1949,7 @@ export const text = {
       'hashes of requests that had an Idempotency-Key',
       'hashes de solicitudes con Idempotency-Key',
     ),
+    feed_copies: t('the --feed-copy of stopped edges', 'el --feed-copy de nodos ligeros detenidos'),
     log_files: t('log files', 'archivos de registro'),
     backups: t('backups', 'copias de seguridad'),
     exports: t(
@@ -2950,8 +2960,8 @@ export const text = {
     t(`As of ${time} (event ${event})`, `A ${time} (evento ${event})`),
   reportUnknown: t('Unknown', 'Se desconoce'),
   reportLacksGaps: t(
-    'Checks may be missing: you can’t see gaps from one workspace.',
-    'Pueden faltar consultas: las lagunas no se ven desde un espacio de trabajo.',
+    'Events may be missing: you can’t see gaps from one workspace.',
+    'Pueden faltar eventos: las lagunas no se ven desde un espacio de trabajo.',
   ),
   reportLacksReads: t(
     'Retention has removed some reads of this period.',
@@ -3081,6 +3091,7 @@ export const text = {
   eraseNode: (id: string) => t(`Node ${id}`, `Nodo ${id}`),
   eraseNodeDone: t('Deleted', 'Eliminado'),
   eraseNodeWaiting: t('Not yet deleted', 'Pendiente'),
+  eraseCopy: t('Delete its --feed-copy', 'Borre su --feed-copy'),
   eraseNodeGone: t('Out of reach: wipe its disk', 'Inaccesible: borre su disco'),
   eraseLeft: (n: number) =>
     t(
@@ -3154,8 +3165,8 @@ export const text = {
   },
   retentionNoEnd: t('Forever', 'Siempre'),
   retentionArchive: t(
-    'Remove only what an archive has confirmed',
-    'Eliminar solo lo que un archivo haya confirmado',
+    'Remove only what an archive has confirmed, or exports will be incomplete',
+    'Eliminar solo lo que un archivo haya confirmado, o las exportaciones quedarán incompletas',
   ),
   retentionEffect: t('What this rule would remove today', 'Lo que esta regla eliminaría hoy'),
   retentionNothing: t('Nothing', 'Nada'),

@@ -39,7 +39,7 @@ class UnusedKeys(Feature):
     def gap_ends(self) -> list[float]:
         """The light edge doesn't have this workspace, so its gaps don't count."""
         starts = self.world.items("/v1/events", "type=LedgerStarted")
-        nodes = {event["data"]["node"] for event in starts}
+        nodes = {event["data"]["node"] for event in starts} | {"0"}  # 0 marks a restore
         gaps = [event["data"] for event in self.world.items("/v1/events", "type=UsageGap")]
         return [seconds_of(gap["until"]) for gap in gaps if gap["node"] in nodes]
 

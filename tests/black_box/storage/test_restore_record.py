@@ -1,0 +1,110 @@
+"""Every way back to a backup leaves an event that names it and the period that may be lost."""
+
+import pathlib
+import shutil
+import time
+
+from harness.cases import seconds_of
+from harness.program import Server, run_program
+from harness.restorable import recorded_losses, stored_events
+
+from storage.backups import INTEGRITY, BackupCase
+
+
+class RestoreRecord(BackupCase):
+    """The server went on after `backup`, and revoked a key."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        case = cls("workspace")
+        key = case.key(case.workspace())
+        cls.backup, cls.later = case.place("backup"), case.place("later")
+        cls.made = case.back_up_stopped(cls.backup)
+        case.act(key.id, "revoke")
+        case.back_up_stopped(cls.later)
+        cls.kept = stored_events(cls.backup)
+
+    def back_up_stopped(self, to: pathlib.Path) -> tuple[float, float]:
+        """Returns the times between which the backup was made."""
+        self.server.stop()
+        began = int(time.time())
+        self.program("backup", "--data", self.server.data, "--to", to)
+        ended = time.time()
+        self.server.start()
+        self.connect()
+        return began, ended
+
+    def program(self, *arguments: object, at: Server | None = None, status: int = 0) -> str:
+        url = ("--url", f"http://{at.host}:{at.port}") if at else ()
+        token = {"KEYLEDGER_TOKEN": self.server.root_token}
+        result = run_program(*arguments, *url, environment=token)
+        self.assertEqual(result.returncode, status, result)
+        return result.stdout + result.stderr
+
+    def restored_server(self) -> Server:
+        self.restore(self.backup, self.place("served"), "--log-key", self.log_key)
+        return self.serve(self.place("served"))
+
+    def assert_recorded(self, data: pathlib.Path, kept: int) -> None:
+        events = stored_events(data)
+        self.assertEqual(events[:kept], self.kept[:kept])
+        self.assertEqual(recorded_losses(data), [("restore", kept)])
+        gap = events[kept]["data"]
+        self.assertEqual(gap["from"], events[kept - 1]["time"])
+        self.assertEqual(gap["until"], events[kept]["time"])
+        self.assertEqual(gap["backup"]["size"], len(self.kept))
+        self.assertTrue(self.made[0] <= seconds_of(gap["backup"]["made"]) <= self.made[1], gap)
+        self.assertNotIn("FormatRaised", [event["type"] for event in events[kept:]])
+        self.verified(data, "--derived")
+
+    def test_every_kind_of_restore_is_recorded_right_after_the_kept_events(self) -> None:
+        whole = len(self.kept)
+        for name, flags, kept in (
+            ("keyless", (), whole),
+            ("plain", ("--log-key", self.log_key), whole),
+            ("trial", ("--trial",), whole),
+            ("other", ("--origin", "other"), whole),
+            ("earlier", ("--until", 3), 4),
+        ):
+            with self.subTest(name):
+                said = self.restore(self.backup, self.place(name), *flags).stdout
+                self.assertIn(f"restored {kept} events", said)
+                self.assert_recorded(self.place(name), kept)
+
+    def test_a_copy_that_is_never_served_signs_no_fork(self) -> None:
+        data, export = self.place("data"), self.place("export")
+        self.restore(self.backup, data, "--log-key", self.log_key)
+        self.program("audit", "export", "--data", data, "--format", "tiles", "--to", export)
+        self.verified(self.later, "--checkpoint", export / "checkpoint")
+        self.verified(data, "--checkpoint", self.backup / "checkpoint")
+
+    def test_a_backup_that_is_used_as_a_data_directory_gets_one_record(self) -> None:
+        for name, command, flags in (
+            ("served", (), ("--signing-key", self.log_key)),
+            ("new-root", ("init", "--recover"), ()),
+            ("new-key", ("recover", "--lost-log-key"), ()),
+        ):
+            with self.subTest(name):
+                data = shutil.copytree(self.backup, self.place(name))
+                if name == "new-root":
+                    shutil.copy(self.log_key, data)
+                if command:
+                    self.program(*command, "--data", data)
+                self.serve(data, *flags).stop()
+                self.assert_recorded(data, len(self.kept))
+
+    def test_a_watch_fails_and_names_the_restore(self) -> None:
+        watch = ("audit", "watch", "--once", "--state", self.place("state"))
+        self.program(*watch, at=self.server)
+        said = self.program(*watch, at=self.restored_server(), status=INTEGRITY)
+        self.assertIn("evidence saved", said)
+        self.assertIn(f"event {len(self.kept)} records a restore from the backup of", said)
+
+    def test_a_comparison_names_the_restore_of_this_ledger_only(self) -> None:
+        self.restore(self.later, self.place("copy"))
+        said = self.program(
+            "keys", "compare", "--with", self.place("copy"), at=self.restored_server()
+        )
+        self.assertNotIn("UsageGap", said)
+        self.assertIn(f"event {len(self.kept)} of this ledger records a restore", said)
