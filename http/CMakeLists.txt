@@ -166,7 +166,6 @@ add_library(http_jobs STATIC
     jobs/job_orders.cpp
     jobs/job_runs.cpp
     reports/audit_bundle.cpp
-    reports/blind_spots.cpp
     reports/consistency.cpp
     reports/event_detail.cpp
     reports/event_reports.cpp
@@ -180,9 +179,13 @@ add_library(http_jobs STATIC
     reports/report_kinds.cpp
     reports/report_review.cpp
     reports/report_source.cpp
+    reports/report_statements.cpp
     reports/report_writer.cpp
     reports/review_report.cpp
-    reports/run_report.cpp)
+    reports/run_report.cpp
+    reports/unknown_periods.cpp
+    reports/unknown_reader.cpp
+    reports/unknown_text.cpp)
 target_link_libraries(http_jobs
     PUBLIC http_documents)
 target_compile_options(http_jobs PRIVATE ${KEYLEDGER_TOOLS_OPTIONS})
@@ -223,6 +226,7 @@ add_library(http STATIC
     api/audit/event_progress.cpp
     api/audit/event_query.cpp
     api/audit/recorded_requests.cpp
+    api/audit/salts_handler.cpp
     api/audit/explanation_handler.cpp
     api/audit/key_proof_handler.cpp
     api/audit/ledger_handlers.cpp
@@ -253,6 +257,7 @@ add_library(http STATIC
     api/keys/key_counts.cpp
     api/keys/key_handlers.cpp
     api/keys/offboarding.cpp
+    api/keys/offboarding_grants.cpp
     api/keys/key_list_handler.cpp
     api/keys/list_request.cpp
     api/keys/masked_texts.cpp

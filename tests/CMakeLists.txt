@@ -135,6 +135,7 @@ if(KEYLEDGER_TESTS)
         metering/metered_ledger.cpp
         metering/metering_model_test.cpp
         metering/model_calendar.cpp
+        metering/proved_sums_test.cpp
         metering/steps.cpp
         metering/stored_split_test.cpp
         metering/units_reading_test.cpp

@@ -3,7 +3,7 @@
 // items of reports.
 
 #include "http/json/json_document.hpp"
-#include "http/reports/blind_spots.hpp"
+#include "http/reports/unknown_periods.hpp"
 #include "ledger/base/time.hpp"
 
 #include <cstdint>

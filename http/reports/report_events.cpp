@@ -74,8 +74,7 @@ Called<OldTokens> find_old_tokens(ReportRun& run, const JsonValue& rotation, con
     return tokens;
 }
 
-Called<> add_revocation(ReportRun& run, ReportWriter& writer, const BlindSpots& spots,
-                        const JsonValue& event) {
+Called<> add_revocation(ReportRun& run, ReportWriter& writer, const JsonValue& event) {
     const JsonValue* const data = event.find("data");
     if (!data) return call_failure("the server's response has an event without data");
     const bool is_rotation = text_at(event, "type") == "KeyRotated";
@@ -98,14 +97,14 @@ Called<> add_revocation(ReportRun& run, ReportWriter& writer, const BlindSpots& 
         TRY(each_event(run, uses, "events", take));
     }
     if (run.api.details_from() > fold.seq()) fold.doubt({"details_removed"}, {"details_removed"});
-    fold.doubt(spots.after(workspace, fold.time()), spots.while_spreading(workspace, fold.time()));
+    fold.doubt(run.unknown.after(workspace, fold.time()),
+               run.unknown.while_spreading(workspace, fold.time()));
     return check_written(writer.add(fold.item(key)));
 }
 
 }  // namespace
 
 Called<> run_revocations_report(ReportRun& run, ReportWriter& writer) {
-    const BlindSpots spots = TRY(BlindSpots::read(run));
     // The first release takes only one type.
     const bool takes_lists =
         run.source.caller.has_newest_filters ||
@@ -113,9 +112,8 @@ Called<> run_revocations_report(ReportRun& run, ReportWriter& writer) {
     Parameters parameters =
         of_type(takes_lists ? "KeyRevoked,KeyRotated" : "KeyRevoked", run.source);
     if (run.source.workspace) parameters.emplace_back("workspace", *run.source.workspace);
-    return each_event(run, parameters, "events", [&](const JsonValue& event) {
-        return add_revocation(run, writer, spots, event);
-    });
+    return each_event(run, parameters, "events",
+                      [&](const JsonValue& event) { return add_revocation(run, writer, event); });
 }
 
 Called<> run_access_log_report(ReportRun& run, ReportWriter& writer) {
@@ -124,51 +122,6 @@ Called<> run_access_log_report(ReportRun& run, ReportWriter& writer) {
         const std::optional<JsonValue> item = access_log_item(event, workspace);
         return check_written(!item || writer.add(*item));
     });
-}
-
-Called<> remark_on_missing_requests(ReportRun& run, JsonValue& head) {
-    // Such a caller sees no requests, and must not conclude that there were none.
-    if (run.source.caller.bound_workspace) {
-        return call_failure("this report needs a key that isn't bound to a workspace",
-                            FailureKind::not_authorised);
-    }
-    std::optional<Timestamp> since;
-    bool is_whole = false;  // no server has run on the ledger in an older format
-    std::size_t starts = 0;
-    std::uint64_t after_start = 0;
-    const auto take = [&](const std::vector<JsonValue>& items) -> Called<ListStep> {
-        for (const JsonValue& event : items) {
-            if (text_at(event, "type") == "LedgerStarted") {
-                // The first start is that of `init`, and the second that of the first server.
-                if (++starts <= 2) after_start = number_at(event, "seq").value_or(0) + 1;
-                continue;
-            }
-            if (number_at(event, "seq") < run.api.details_from()) continue;
-            if (number_at(event, "seq") <= run.source.seq)
-                since = parse_rfc3339(text_at(event, "time"));
-            const JsonValue* const actor = event.find("actor");
-            is_whole = text_at(event, "type") == "FormatRaised" && actor &&
-                       text_at(*actor, "kind") == "system" &&
-                       number_at(event, "seq") == after_start;
-            return ListStep::stop;
-        }
-        return ListStep::go_on;
-    };
-    const Parameters types{{"type", "LedgerStarted,FormatRaised,RequestAnswered"}};
-    TRY(run.api.each_page("/v1/events", types, take));
-    add_member(head, "recordedSince", json_time(since));
-    add_member(head, "counts",
-               json_text("may be too low for the last hour before asOf.time: "
-                         "nodes record the repeats of a request later"));
-    if (is_whole || (since && run.source.since >= since)) return {};
-    const std::string period = since ? "before " + to_rfc3339(*since) : "of this period";
-    const char* const removal = run.api.details_from() > 0
-                                    ? "the retention rule has removed records, and "
-                                    : "";
-    add_member(head, "remark",
-               json_text("requests " + period + " are unknown: " + removal +
-                         "a ledger records requests only from format 5 on"));
-    return {};
 }
 
 Called<> run_requests_report(ReportRun& run, ReportWriter& writer) {

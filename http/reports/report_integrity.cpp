@@ -154,7 +154,8 @@ private:
     Called<> check_consistency() {
         const auto& file = source_.options.checkpoint;
         if (!file) {
-            note("consistency", "not checked", "no earlier checkpoint given (--checkpoint)");
+            note("consistency", "not checked",
+                 "no earlier checkpoint given (--checkpoint)" + losses_since(0));
             return {};
         }
         if (!file->note) return file->note.error();
@@ -164,23 +165,43 @@ private:
             rotations = TRY(proved_rotations());
         const auto signer = check_signer(kept, source_.keys, rotations);
         if (!signer) {
-            note("consistency", "bad", file->name + " " + signer.error());
+            note("consistency", "bad", file->name + " " + signer.error() + losses_within(kept));
             return {};
         }
         const std::string name = "(" + file->name + "), signed with key " + key_id_text(*signer);
         const TreeHead from = unverified_checkpoint(kept)->tree;
         const TreeHead& to = source_.checkpoint.checkpoint.tree;
+        const bool is_good = TRY(ask_consistency(run_.api, from, to));
         // One may be newer than what the reports are of: then it must go on from that.
-        return from.size > to.size ? note_consistency(name, to, from)
-                                   : note_consistency(name, from, to);
+        const bool is_newer = from.size > to.size;
+        const std::string detail = "size " + size_text(is_newer ? to : from) +
+                                   (is_good ? " extends" : " does not extend") + " to size " +
+                                   size_text(is_newer ? from : to) + " " + name;
+        if (!is_good)
+            note("consistency", "bad", detail + losses_within(kept));
+        else if (const std::string lost = losses_since(from.size); !lost.empty())
+            note("consistency", "not checked", detail + ", but later checkpoints may not" + lost);
+        else
+            note("consistency", "good", detail);
+        return {};
     }
 
-    Called<> note_consistency(const std::string& file, const TreeHead& from, const TreeHead& to) {
-        const bool is_good = TRY(ask_consistency(run_.api, from, to));
-        note("consistency", is_good ? "good" : "bad",
-             "size " + size_text(from) + (is_good ? " extends" : " does not extend") + " to size " +
-                 size_text(to) + " " + file);
-        return {};
+    // The restores and recoveries that came after a checkpoint of that size.
+    std::string losses_since(std::uint64_t size) const {
+        std::string text;
+        for (const UnknownPeriod& period : run_.unknown.all())
+            if (period.kept && period.seq >= size) text += "; " + period.detail;
+        return text;
+    }
+
+    // Those that kept fewer events than the checkpoint covers, and so may be why it fails.
+    std::string losses_within(const std::string& checkpoint) const {
+        const auto stated = unverified_checkpoint(checkpoint);
+        std::string text;
+        for (const UnknownPeriod& period : run_.unknown.all())
+            if (stated && period.kept && period.kept < stated->tree.size)
+                text += "; " + period.detail;
+        return text;
     }
 
     ReportRun& run_;

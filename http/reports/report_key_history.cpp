@@ -4,6 +4,8 @@
 #include "http/reports/proof_download.hpp"
 #include "http/reports/proved_events.hpp"
 #include "http/reports/report_runs.hpp"
+#include "http/reports/unknown_reader.hpp"
+#include "http/reports/unknown_text.hpp"
 #include "projections/export/event_json.hpp"
 #include "projections/integrity/key_proof.hpp"
 
@@ -28,21 +30,39 @@ public:
             .file = file,
             .on_page = [this](const KeyProof& page) { proved_.add(page, run_.source.seq); }};
         const KeyProofResult result = TRY(download_key_proof(run_, request));
-        // Of an id that no key has, which the proof shows too.
-        if (result.changes == 0) {
-            const std::string until = std::to_string(result.whole_until);
-            return call_failure("the proof shows that this key did not exist up to event " + until,
-                                FailureKind::not_found);
-        }
+        TRY(read_unknown_periods(run_, facts_behind(Report::key_history)));
+        if (result.changes == 0) return no_such_key(result);
         with_uses_ = result.with_uses;
+        if (result.removed) removed_until_ = result.removed->until;
         proved_.rewind();
         if (!proved_.problem().empty()) return call_failure(proved_.problem());
+        const auto created = proved_.front() ? time_at(*proved_.front(), "time") : std::nullopt;
+        name_unknown_periods(head, run_.unknown, run_.source, Report::key_history,
+                             created.value_or(Timestamp::min()));
         add_proof(head, result);
         TRY(check_written(writer_.begin(head)));
         return compare_events();
     }
 
 private:
+    static bool is_detail(const JsonValue& event) {
+        const std::string type = text_at(event, "type");
+        return type == "KeysUsed" || type == "QuotaLeased" || type == "QuotaReturned" ||
+               type == "QuotaRecounted";
+    }
+
+    CallFailure no_such_key(const KeyProofResult& result) const {
+        CallFailure failure =
+            call_failure("the proof shows that this key did not exist up to event " +
+                             std::to_string(result.whole_until),
+                         FailureKind::not_found);
+        const std::string lost =
+            unknown_text(periods_touching(run_.unknown, run_.source, Report::integrity));
+        if (!lost.empty())
+            failure.lines.push_back("it may have existed in an unknown period: " + lost);
+        return failure;
+    }
+
     static void add_proof(JsonValue& head, const KeyProofResult& result) {
         JsonValue value = json_object();
         add_member(value, "keyId", json_text(to_text(result.key)));
@@ -112,10 +132,7 @@ private:
         while (proved_.front() && proved_.front_seq() < end) {
             const std::uint64_t seq = proved_.front_seq();
             const JsonValue event = *proved_.front();
-            const std::string type = text_at(event, "type");
-            const bool is_detail = type == "KeysUsed" || type == "QuotaLeased" ||
-                                   type == "QuotaReturned" || type == "QuotaRecounted";
-            if (is_detail && seq < run_.api.details_from()) {
+            if (is_detail(event) && seq < run_.api.details_from()) {
                 if (!add(event, seq)) return false;
                 continue;
             }
@@ -125,7 +142,8 @@ private:
         return true;
     }
 
-    // A proof without uses says nothing about them.
+    // A proof without uses says nothing about them. Nor does any proof about the details that it
+    // shows as removed, some of which an export may still have.
     bool add(const JsonValue& event, std::uint64_t seq) {
         const bool is_use = text_at(event, "type") == "KeysUsed";
         JsonValue proved;
@@ -134,7 +152,7 @@ private:
             proved = json_truth(agrees(*known, event, proved_.front_undisclosed()));
             not_proved = shown_without_proof(*known, event);
             proved_.pop();
-        } else if (with_uses_ || !is_use) {
+        } else if ((with_uses_ || !is_use) && (seq >= removed_until_ || !is_detail(event))) {
             proved = json_truth(false);
         }
         if (proved.kind == JsonKind::boolean && !proved.truth && !first_wrong_) first_wrong_ = seq;
@@ -191,6 +209,7 @@ private:
     std::map<std::string, std::uint64_t> token_of_hint_;
     std::map<std::uint64_t, std::uint64_t> token_of_version_;
     std::map<std::uint64_t, std::string> issued_;  // when, by the number of the token
+    std::uint64_t removed_until_ = 0;
     bool with_uses_ = false;
 };
 

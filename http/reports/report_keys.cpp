@@ -36,6 +36,8 @@ std::optional<JsonValue> item_of(Report report, const JsonValue& key, const Repo
         case Report::integrity:
         case Report::review:
         case Report::key_history:
+        case Report::statements:
+        case Report::unknown:
             break;
     }
     return std::nullopt;
@@ -43,14 +45,14 @@ std::optional<JsonValue> item_of(Report report, const JsonValue& key, const Repo
 
 // Why the key may have been used after its `lastUsedAt`, or for `dormant` after the cut-off.
 UnknownReasons doubts_on_last_use(const JsonValue& key, Report report, const ReportSource& source,
-                                  const BlindSpots& spots) {
+                                  const UnknownPeriods& periods) {
     std::optional<Timestamp> since = time_at(key, "lastUsedAt");
     if (!since) since = time_at(key, "createdAt");
     if (report == Report::dormant) since = source.unused_since;
-    UnknownReasons reasons = spots.after(text_at(key, "workspace"), since.value_or(Timestamp{}));
+    UnknownReasons reasons = periods.after(text_at(key, "workspace"), since.value_or(Timestamp{}));
     // Edges always report a little late, which only matters where a key is called unused.
     if (report != Report::dormant) reasons.erase("edge_silent");
-    if (spots.lacks_details(source.seq)) reasons.insert("details_removed");
+    if (periods.lacks_details(source.seq)) reasons.insert("details_removed");
     return reasons;
 }
 
@@ -78,14 +80,14 @@ Called<bool> is_dormant_by_day(ReportRun& run, const JsonValue& key, UnknownReas
 }
 
 Called<> add_key(ReportRun& run, const BegunReport& report, const JsonValue& key,
-                 const BlindSpots& spots, std::optional<Duration> max_lifetime) {
+                 std::optional<Duration> max_lifetime) {
     const Report kind = report.kind.report;
-    UnknownReasons unknown = doubts_on_last_use(key, kind, run.source, spots);
+    UnknownReasons unknown = doubts_on_last_use(key, kind, run.source, run.unknown);
     if (kind == Report::inventory && unknown.empty())
         return check_written(report.writer.add(InventoryView(key, run.source.time).members()));
     std::optional<JsonValue> item = item_of(kind, key, run.source, max_lifetime);
     if (!item) return {};
-    if (kind == Report::dormant && spots.lacks_details(run.source.seq)) {
+    if (kind == Report::dormant && run.unknown.lacks_details(run.source.seq)) {
         const bool is_dormant = TRY(is_dormant_by_day(run, key, unknown));
         if (!is_dormant) return {};
     }
@@ -237,15 +239,14 @@ Called<> run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
         return report.kind.report == Report::over_lifetime;
     });
     std::optional<Duration> max_lifetime;  // of the workspace that is being read
-    const BlindSpots spots = TRY(BlindSpots::read(run));
     Called<> added;
     const auto take = [&](const JsonValue& key) {
         for (const BegunReport& report : reports)
-            if (added) added = add_key(run, report, key, spots, max_lifetime);
+            if (added) added = add_key(run, report, key, max_lifetime);
         if (++run.done % keys_per_progress == 0) run.show_progress("keys");
     };
     // Keys that need requests of their own can't be taken while the next page is being fetched.
-    const bool is_streamed = !spots.lacks_details(run.source.seq);
+    const bool is_streamed = !run.unknown.lacks_details(run.source.seq);
     const auto after_page = [&](const std::vector<JsonValue>& keys) -> Called<ListStep> {
         if (!is_streamed) std::ranges::for_each(keys, take);
         if (!added) return added.error();

@@ -54,9 +54,15 @@ constexpr Column over_age_columns[] = {
     {"NAME", "name"},
 };
 constexpr Column no_expiry_columns[] = {
-    {"KEY", "id"},          {"WORKSPACE", "workspace"},  {"STATUS", "status"},
-    {"OWNER", "owner"},     {"CREATED", "createdAt"},    {"LAST USED", "lastUsedAt"},
-    {"ROTATED", "rotatedAt"}, {"SCOPES", "scopes"},      {"NAME", "name"},
+    {"KEY", "id"},
+    {"WORKSPACE", "workspace"},
+    {"STATUS", "status"},
+    {"OWNER", "owner"},
+    {"CREATED", "createdAt"},
+    {"LAST USED", "lastUsedAt"},
+    {"ROTATED", "rotatedAt"},
+    {"SCOPES", "scopes"},
+    {"NAME", "name"},
     optional_column("UNKNOWN", "unknown"),
 };
 constexpr Column over_lifetime_columns[] = {
@@ -72,9 +78,15 @@ constexpr Column over_lifetime_columns[] = {
     {"NAME", "name"},
 };
 constexpr Column privileged_columns[] = {
-    {"KEY", "keyId"},          {"WORKSPACE", "workspace"},  {"SCOPE", "scope"},
-    {"WHY", "why"},            {"SINCE SEQ", "sinceSeq"},   {"SINCE", "since"},
-    {"BY", "actor.id"},        {"ADDRESS", "actor.address"}, {"OWNER", "owner"},
+    {"KEY", "keyId"},
+    {"WORKSPACE", "workspace"},
+    {"SCOPE", "scope"},
+    {"WHY", "why"},
+    {"SINCE SEQ", "sinceSeq"},
+    {"SINCE", "since"},
+    {"BY", "actor.id"},
+    {"ADDRESS", "actor.address"},
+    {"OWNER", "owner"},
     {"IDENTITY", "actor.identity.id"},
     {"WHO", "actor.identity.name"},
     {"NAME", "name"},
@@ -84,21 +96,11 @@ constexpr Column privileged_columns[] = {
     {"UNKNOWN", "unknown"},
 };
 constexpr Column access_period_columns[] = {
-    {"KEY", "keyId"},
-    {"WORKSPACE", "workspace"},
-    {"OWNER", "owner"},
-    {"SCOPE", "scope"},
-    {"FROM", "from"},
-    {"TO", "to"},
-    {"GRANTED", "since"},
-    {"BY", "actor.id"},
-    {"WHO", "actor.identity.name"},
-    {"REASON", "reason"},
-    {"NAME", "name"},
-    {"KIND", "kind"},
-    {"HOLDER", "holder.name"},
-    {"BOUND TO", "boundTo"},
-    {"UNKNOWN", "unknown"},
+    {"KEY", "keyId"},          {"WORKSPACE", "workspace"}, {"OWNER", "owner"},
+    {"SCOPE", "scope"},        {"FROM", "from"},           {"TO", "to"},
+    {"GRANTED", "since"},      {"BY", "actor.id"},         {"WHO", "actor.identity.name"},
+    {"REASON", "reason"},      {"NAME", "name"},           {"KIND", "kind"},
+    {"HOLDER", "holder.name"}, {"BOUND TO", "boundTo"},    {"UNKNOWN", "unknown"},
 };
 constexpr Column revocations_columns[] = {
     {"SEQ", "seq"},
@@ -124,11 +126,20 @@ constexpr Column revocations_columns[] = {
     optional_column("UNKNOWN", "unknown"),
 };
 constexpr Column access_log_columns[] = {
-    {"SEQ", "seq"},       {"TIME", "time"},           {"BY", "actor.id"},
-    {"ADDRESS", "actor.address"}, {"READS", "count"}, {"FIRST", "first"},
-    {"LAST", "last"},     {"EVENTS", "events"},       {"FROM", "from"},
-    {"UNTIL", "until"},   {"WORKSPACE", "workspace"}, {"KEY", "keyId"},
-    {"ROUTE", "route"},   {"FILTER", "filter"},
+    {"SEQ", "seq"},
+    {"TIME", "time"},
+    {"BY", "actor.id"},
+    {"ADDRESS", "actor.address"},
+    {"READS", "count"},
+    {"FIRST", "first"},
+    {"LAST", "last"},
+    {"EVENTS", "events"},
+    {"FROM", "from"},
+    {"UNTIL", "until"},
+    {"WORKSPACE", "workspace"},
+    {"KEY", "keyId"},
+    {"ROUTE", "route"},
+    {"FILTER", "filter"},
     {"IDENTITY", "actor.identity.id"},
     {"WHO", "actor.identity.name"},
 };
@@ -150,6 +161,28 @@ constexpr Column requests_columns[] = {
     {"TARGET", "target"},
     {"IDENTITY", "actor.identity.id"},
     {"WHO", "actor.identity.name"},
+};
+constexpr Column statements_report_columns[] = {
+    {"ID", "id"},
+    {"WORKSPACE", "workspace"},
+    {"CUSTOMER", "customer"},
+    {"FROM", "from"},
+    {"UNTIL", "until"},
+    {"PLAN", "plan"},
+    {"STATUS", "status"},
+    {"METER", "meter"},
+    {"COST", "cost"},
+    {"ADJUSTMENTS", "adjustments"},
+    {"TOTAL", "total"},
+    {"FROM PLAN", "totalFromPlan"},
+    {"FROM CREDITS", "totalFromCredits"},
+    {"OVERAGE", "totalOverage"},
+    {"SEQ", "seq"},
+    {"LINES", "lines"},
+};
+constexpr Column unknown_period_columns[] = {
+    {"CAUSE", "cause"},     {"FROM", "from"}, {"UNTIL", "until"},   {"SEQ", "seq"},
+    {"MISSING", "missing"}, {"NODE", "node"}, {"DETAIL", "detail"},
 };
 constexpr Column integrity_columns[] = {
     {"CHECK", "check"}, {"RESULT", "result"}, {"DETAIL", "detail"}};
@@ -198,6 +231,10 @@ constexpr ReportKind kinds[] = {
     {Report::integrity, "integrity", "Integrity checks of the ledger", integrity_columns},
     {Report::access, "access", "Who had access during a period", access_period_columns},
     {Report::requests, "requests", "Admin requests and their outcomes", requests_columns},
+    {Report::statements, "statements", "Final statements of customers", statements_report_columns,
+     "", false},
+    {Report::unknown, "unknown", "Periods for which the ledger may lack something",
+     unknown_period_columns, "", false},
     {Report::key_history, "key", "Verified history of a key", key_history_columns, "key"},
     {Report::review, "review", "Signed access review", review_columns, "review"},
 };

@@ -23,6 +23,8 @@ enum class Report : std::uint8_t {
     review,
     access,
     requests,
+    statements,
+    unknown,
 };
 
 struct ReportKind {
@@ -30,8 +32,9 @@ struct ReportKind {
     std::string_view name;  // on the command line, and of its file
     std::string_view title;
     std::span<const Column> columns;  // of tables and CSV; JSON has all that is known
-    // What its argument names, if it takes one. Such a report is no part of `all`.
+    // What its argument names, if it takes one.
     std::string_view subject{};
+    bool is_in_all = subject.empty();
 };
 
 // For the head of index.json.

@@ -3,6 +3,8 @@
 #include "http/reports/audit_bundle.hpp"
 #include "http/reports/report_runs.hpp"
 #include "http/reports/review_report.hpp"
+#include "http/reports/unknown_reader.hpp"
+#include "http/reports/unknown_text.hpp"
 #include "ledger/rules/review.hpp"
 
 #include <algorithm>
@@ -32,6 +34,7 @@ void make_head_readable(ReportRun& run, ReviewReport& report) {
     copy_members(head, usual, {"name", "title"});
     copy_members(head, report.head, {"review"});
     copy_members(head, usual, {"checkpoint", "server", "askedBy", "askedAt", "program"});
+    name_unknown_periods(head, run.unknown, run.source, Report::review);
     report.head = std::move(head);
 }
 
@@ -54,6 +57,7 @@ Called<> run_review_report(ReportRun& run, ReportWriter& writer, const std::stri
     auto& report = std::get<ReviewReport>(made);
     if (parse_review_id(cell_text(member_at(report.head, "review.id"))) != parse_review_id(id))
         return call_failure("the server sent the proof of another review", FailureKind::integrity);
+    TRY(read_unknown_periods(run, facts_behind(Report::review)));
     const ReportForm form = writer.form();
     if (file) {
         ReportWriter proof(ReportForm::ndjson, {}, 0, [&](auto text) { return file->write(text); });

@@ -4,6 +4,7 @@
 #include "http/calls/progress_view.hpp"
 #include "http/reports/report_source.hpp"
 #include "http/reports/report_writer.hpp"
+#include "http/reports/unknown_periods.hpp"
 
 #include <cstdint>
 #include <span>
@@ -37,6 +38,7 @@ struct ReportRun {
     std::uint64_t done = 0;
     // A check does not hold, which the report says: it is whole all the same.
     std::optional<CallFailure> finding{};
+    UnknownPeriods unknown{};  // see read_unknown_periods()
 
     void show_progress(std::string_view things);
 };
@@ -48,8 +50,7 @@ Called<> run_access_report(ReportRun& run, ReportWriter& writer);
 Called<> run_revocations_report(ReportRun& run, ReportWriter& writer);
 Called<> run_access_log_report(ReportRun& run, ReportWriter& writer);
 Called<> run_requests_report(ReportRun& run, ReportWriter& writer);
-// Says in the head which part of the report's period has no records of requests, and why.
-Called<> remark_on_missing_requests(ReportRun& run, JsonValue& head);
+Called<> run_statements_report(ReportRun& run, ReportWriter& writer);
 // Sets `finding` where a check fails; its items say which.
 Called<> run_integrity_report(ReportRun& run, ReportWriter& writer);
 // The same, of the proof of one key's history. Begins the report itself: `head` says what was

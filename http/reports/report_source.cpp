@@ -261,7 +261,7 @@ JsonValue filters_of(const ReportSource& source, Report report) {
         add_member(value, "refused", json_truth(options.only_refused));
     }
     if (report == Report::revocations || report == Report::access_log || report == Report::access ||
-        report == Report::requests) {
+        report == Report::requests || report == Report::statements || report == Report::unknown) {
         add_member(value, "since", json_time(source.since));
         add_member(value, "until", json_time(source.until));
     }
@@ -273,6 +273,10 @@ JsonValue filters_of(const ReportSource& source, Report report) {
 Called<ReportSource> open_report_source(ApiCalls& api, const ReportOptions& options,
                                         const ReportCaller& caller) {
     return Opening(api, options, caller).run();
+}
+
+std::string report_program() {
+    return std::string("keyledger ") + program_version() + " (reports 2)";
 }
 
 JsonValue report_head(const ReportSource& source, const ReportKind& kind) {
@@ -287,7 +291,7 @@ JsonValue report_head(const ReportSource& source, const ReportKind& kind) {
     add_member(head, "server", json_text(source.caller.server));
     add_member(head, "askedBy", json_text(source.caller.id));
     add_member(head, "askedAt", json_time(source.asked_at));
-    add_member(head, "program", json_text(std::string("keyledger ") + program_version()));
+    add_member(head, "program", json_text(report_program()));
     add_member(head, "filters", filters_of(source, kind.report));
     return head;
 }

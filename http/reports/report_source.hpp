@@ -44,6 +44,10 @@ struct ReportSource {
 Called<ReportSource> open_report_source(ApiCalls& api, const ReportOptions& options,
                                         const ReportCaller& caller);
 
+// A head's `program`. The number counts the forms of reports, which can differ within one version:
+// from 2 on, titles name unknown periods.
+std::string report_program();
+
 // What a report begins with.
 JsonValue report_head(const ReportSource& source, const ReportKind& kind);
 

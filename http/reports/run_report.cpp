@@ -1,5 +1,8 @@
 #include "http/reports/run_report.hpp"
 
+#include "http/reports/unknown_reader.hpp"
+#include "http/reports/unknown_text.hpp"
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -13,12 +16,12 @@ constexpr std::string_view all_name = "all";
 struct ReportOptionUse {
     bool is_given;
     std::string_view flag, parameter;
-    std::array<std::string_view, 4> reports;  // that take it; none: all do
+    std::array<std::string_view, 6> reports;  // that take it; none: all do
 };
 
 std::vector<ReportOptionUse> option_uses(const ReportOptions& options) {
-    constexpr std::array<std::string_view, 4> of_period{"revocations", "access-log", "access",
-                                                        "requests"};
+    constexpr std::array<std::string_view, 6> of_period{"revocations", "access-log", "access",
+                                                        "requests",    "statements", "unknown"};
     return {
         {options.workspace.has_value(), "--workspace", "workspace", {}},
         {options.as_of.has_value(), "--as-of", "asOf", {}},
@@ -41,16 +44,9 @@ std::string names_of_reports() {
     return names + "or " + std::string(all_name);
 }
 
-Called<> remark_on_removed_reads(ReportRun& run, JsonValue& head) {
-    Parameters first{{"type", "HistoryRead"}, {"limit", "1"}};
-    if (run.source.since) first.emplace_back("since", to_rfc3339(*run.source.since));
-    const HttpAnswer page = run.api.get("/v1/events" + query_text(first));
-    if (page.status != 200) return run.api.refusal(page);
-    if (const auto seq = decimal_number(page.header("X-Ledger-Details-From"))) {
-        add_member(head, "remark",
-                   json_text("reads from before event " + std::to_string(*seq) +
-                             " were removed by the retention rule, and are missing here"));
-    }
+Called<> run_unknown_report(ReportRun& run, ReportWriter& writer) {
+    for (const UnknownPeriod& period : periods_touching(run.unknown, run.source, Report::unknown))
+        TRY(check_written(writer.add(unknown_item(period))));
     return {};
 }
 
@@ -67,6 +63,10 @@ Called<> run_one(ReportRun& run, const BegunReport& report) {
             return run_access_log_report(run, report.writer);
         case Report::requests:
             return run_requests_report(run, report.writer);
+        case Report::statements:
+            return run_statements_report(run, report.writer);
+        case Report::unknown:
+            return run_unknown_report(run, report.writer);
         case Report::integrity:
             return run_integrity_report(run, report.writer);
         case Report::dormant:
@@ -83,18 +83,20 @@ Called<> run_one(ReportRun& run, const BegunReport& report) {
 }
 
 Called<> run_lists(ReportRun& run, std::span<const BegunReport> reports) {
+    unsigned facts = 0;
+    for (const BegunReport& report : reports) {
+        facts |= facts_behind(report.kind.report);
+        // Such a caller sees no requests, and must not conclude that there were none.
+        if (report.kind.report == Report::requests && run.source.caller.bound_workspace) {
+            return call_failure("this report needs a key that isn't bound to a workspace",
+                                FailureKind::not_authorised);
+        }
+    }
+    TRY(read_unknown_periods(run, facts));
     std::vector<BegunReport> of_keys;
     for (const BegunReport& report : reports) {
         JsonValue head = report_head(run.source, report.kind);
-        if (report.kind.report == Report::access_log) TRY(remark_on_removed_reads(run, head));
-        if (report.kind.report == Report::requests) TRY(remark_on_missing_requests(run, head));
-        const bool rests_on_checks =
-            report.kind.report == Report::dormant || report.kind.report == Report::revocations;
-        if (rests_on_checks && run.source.caller.bound_workspace) {
-            add_member(head, "remark",
-                       json_text("whether checks are missing is unknown: a key that is bound to a "
-                                 "workspace can't see usage gaps or edges"));
-        }
+        name_unknown_periods(head, run.unknown, run.source, report.kind.report);
         TRY(check_written(report.writer.begin(head)));
         // Only the filter `unusedSince` knows of denials by limits, so `dormant` walks alone.
         if (report.kind.report <= Report::over_lifetime && report.kind.report != Report::dormant)
@@ -144,7 +146,7 @@ Called<std::vector<const ReportKind*>> choose_reports(const ReportOptions& optio
     if (!one && !is_all) return refused("unknown report; choose " + names_of_reports());
     std::vector<const ReportKind*> chosen;
     for (const ReportKind& kind : report_kinds()) {
-        const bool is_wanted = is_all ? kind.subject.empty() : &kind == one;
+        const bool is_wanted = is_all ? kind.is_in_all : &kind == one;
         if (is_wanted) chosen.push_back(&kind);
     }
     const bool is_review = one && one->report == Report::review;
@@ -180,6 +182,12 @@ Called<WrittenReports> run_report(ApiCalls& api, const ReportOptions& options,
     ReportRun run{.api = api, .source = source, .progress = progress};
     TRY(options.subject ? run_with_proof(run, reports.front(), sink.open_proof())
                         : run_lists(run, reports));
+    // As JSON, a review has only what its receipts prove.
+    if (options.name == "review") {
+        const std::string periods =
+            unknown_text(periods_touching(run.unknown, source, Report::review));
+        if (!periods.empty()) sink.say_left_out("unknown to the ledger: " + periods);
+    }
     return WrittenReports{source, run.finding};
 }
 

@@ -21,7 +21,7 @@ public:
     virtual Called<ReportWriter*> open(const ReportKind& kind) = 0;
     // Null if the proof of a key or review is not to be saved.
     virtual ProofFile* open_proof() { return nullptr; }
-    // Says why `all` lacks a report.
+    // Says why `all` lacks a report, or what a report has no place for.
     virtual void say_left_out(const std::string& /*what*/) {}
 };
 

@@ -64,6 +64,8 @@ class Auditor(JobCase):
         for name, head, warning in (
             (history, {"proof": {"withUses": False}}, "too many checks"),
             ("access-log", {"remark": "reads were removed"}, "Retention has removed some reads"),
+            ("privileged", {"title": "Who. Unknown: restore (event 9)"}, "restore (event 9)"),
+            ("privileged", {"title": "Who. Unknown: not_visible: changes"}, "from one workspace"),
             (history, {"proof": removed}, "lacks 7 checks before event 90"),
         ):
             body = json.dumps({"report": head}) + '\n{"count":0}\n'

@@ -28,6 +28,7 @@ constexpr CommandFlag export_flags[] = {
     {"to", "FILE",
      "New file to write [standard output]; for tiles, a new directory or s3://BUCKET/PREFIX"},
     {"archive", "DIR", "For tiles: earlier export to extend; otherwise: export to read from"},
+    {"allow-removed", "", "For tiles: export events that retention removed as their hashes"},
     {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
     credentials_command_flag,
     {"confirm", "", "After an upload, tell the server that these events are archived"},
@@ -91,11 +92,13 @@ constexpr CommandFlag watch_flags[] = {
 
 constexpr std::string_view report_outputs[] = {"csv"};
 constexpr CommandFlag report_flags[] = {
+    // `audit report` takes all but this first one.
+    {"strict", "", "Also fail if the folder lacks salts or unknown periods, as older ones do"},
     from_export_flag,
     {"workspace", "SLUG", "Only this workspace"},
     {"since", "TIME",
-     "For revocations, access, access-log and requests: from this time on, such as -90d"},
-    {"until", "TIME", "For revocations, access, access-log and requests: before this time"},
+     "For revocations, access, access-log, requests, statements and unknown: from this time on"},
+    {"until", "TIME", "For the same reports as --since: before this time"},
     {"actor", "KEY", "For requests: only those of this key, person or workload"},
     {"refused", "", "For requests: only those that were refused"},
     {"unused-since", "TIME", "For dormant: not used since this time [-90d]"},
@@ -255,6 +258,9 @@ constexpr CommandRow rows[] = {
          "  access         which keys could use which scopes between --since and --until\n"
          "  requests       admin requests and sign-ins: caller, address, route and outcome\n"
          "  all            all of the above, as files (--to)\n"
+         "  statements     final statements, a row for each meter, to compare with invoices\n"
+         "  unknown        periods for which the ledger may lack something, as after a restore;\n"
+         "                 the title of every other report names those that affect it\n"
          "  key KEY        the full history of one key, each event verified against its proof;\n"
          "                 texts and addresses appear in the proof only as commitments\n"
          "  review ID      a signed access review; as JSON or NDJSON it has only proved values\n"
@@ -270,19 +276,19 @@ constexpr CommandRow rows[] = {
          "keyledger audit report revocations --workspace acme --since -30d\n"
          "keyledger audit report key key_01J00000000000000000000000 --to key-2026\n"
          "keyledger audit report all --to audit-2026 --checkpoint kept/checkpoint\n",
-     .flags = report_flags,
+     .flags = std::span(report_flags).subspan(1),
      .argument = "REPORT [ID]",
      .client = ClientUse::reaches,
      .argument_words = "inventory dormant over-age no-expiry over-lifetime privileged revocations "
-                       "access-log integrity access requests key review all",
+                       "access-log integrity access requests statements unknown key review all",
      .more_outputs = report_outputs},
     {.run = run_audit_verify_reports,
      .words = "audit verify-reports",
      .summary = "Check a folder of reports against an export",
      .about =
          "Recomputes the reports that `audit report --to FOLDER` wrote, without a server. Names\n"
-         "each changed, missing or added row or file, and then exits with code 6. Lists what an\n"
-         "export can't confirm, such as names and addresses, as not checked. The export must be\n"
+         "each changed, missing or added row or file, and then exits with code 6. Names and\n"
+         "addresses are checked with the salts in the folder's index.json. The export must be\n"
          "newer than the reports. Repeat the filters that you asked for, such as --workspace.\n",
      .example = "keyledger audit verify-reports audit-2026 --export export --key example+1c2d...\n",
      .flags = std::span(report_flags).first(std::size(report_flags) - 6),

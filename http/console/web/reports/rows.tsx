@@ -132,9 +132,10 @@ function AllFields({ row }: { row: Row }): ReactElement {
   );
 }
 
-function gapsOf(kind: Kind, { remark, proof }: Head = {}): string[] {
-  const lack = kind.name === 'access-log' ? text.reportLacksReads : text.reportLacksGaps;
-  const gaps = remark ? [lack] : [];
+function gapsOf(kind: Kind, { title, remark, proof }: Head = {}): string[] {
+  const periods = title?.split('. Unknown: ')[1]?.split('; ') ?? [];
+  const gaps = periods.map((one) => (one.startsWith('not_visible') ? text.reportLacksGaps : one));
+  if (remark && kind.name === 'access-log') gaps.push(text.reportLacksReads);
   if (proof?.withUses === false) gaps.push(text.reportLacksChecks);
   if (proof?.removed?.checks) {
     gaps.push(text.historyRemoved(proof.removed.checks, number(proof.removed.until)));

@@ -9,6 +9,7 @@ export type Asked = Record<string, string | null | undefined>;
 export type Format = 'csv' | 'excel' | 'json' | 'ndjson';
 
 export interface Head {
+  title?: string;
   remark?: string;
   proof?: { withUses: boolean; removed?: { checks: number; until: number } };
   asOf?: { seq: number; time: string };
