@@ -6,6 +6,7 @@
 #include "ledger/decide/decide_webhooks.hpp"
 #include "ledger/policy/admission.hpp"
 #include "ledger/policy/lineage.hpp"
+#include "ledger/policy/rule_removal.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/scope.hpp"
 
@@ -55,13 +56,39 @@ Result<Decision> ending_of(const Circumstances& given, const KeyId& id, KeyEndin
     return decision_on(given, RevokeKey{id});
 }
 
+// Refused as stale if a change since the search has made one of the removals unsafe.
+Result<void> add_rule_removal(const Circumstances& given, const Offboard& command,
+                              Decision& decision) {
+    IdentityDocument document = given.state.identity().document;
+    if (command.rules.empty() || !document.sso) return {};
+    std::vector<KeyState> people;
+    given.state.each_key(system_slug, [&](const KeyState& key) {
+        if (key.origin == Origin::person) people.push_back(key);
+    });
+    std::vector<RoleRule>& roles = document.sso->roles;
+    roles = rules_without(roles, command.rules, people, given.now);
+    for (const RoleRule& rule : command.rules) {
+        if (given.authority) TRY(require_right_to_remove(given.state, *given.authority, rule));
+        if (std::ranges::count(roles, rule) > 0) return Rejection{Refusal::stale_revision};
+    }
+    if (document != given.state.identity().document)
+        decision.events.push_back(on_ledger_stream(IdentitySet{std::move(document)}));
+    return {};
+}
+
 }  // namespace
 
 Result<Decision> decision_on(const Circumstances& given, const Offboard& command) {
     const std::uint64_t revision = given.state.key(command.key)->revision;
     if (command.is_first && given.submission.if_match.value_or(revision) != revision)
         return Rejection{Refusal::stale_revision};
-    std::map<KeyId, KeyEnding> keys(command.keys.begin(), command.keys.end());
+    std::map<KeyId, KeyEnding> keys;
+    // A key can be listed for several reasons. Retiring a token yields to ending the key, and
+    // revoking an invitation to suspending it.
+    for (const auto& [id, ending] : command.keys) {
+        KeyEnding& chosen = keys.try_emplace(id, ending).first->second;
+        if (chosen == KeyEnding::retire || ending == KeyEnding::suspend) chosen = ending;
+    }
     for (const KeyId& id : late_descendants(given.state, command)) keys[id] = KeyEnding::revoke;
 
     // If-Match and the last administrator concern the whole command, not its parts.
@@ -86,6 +113,7 @@ Result<Decision> decision_on(const Circumstances& given, const Offboard& command
         Decision one = TRY(decision_on(part, RemoveWebhook{id}));
         std::ranges::move(one.events, std::back_inserter(decision.events));
     }
+    TRY(add_rule_removal(given, command, decision));
     TRY(require_administrator_without(given, [&](const KeyState& key) {
         const auto found = keys.find(key.id);
         return found != keys.end() && found->second != KeyEnding::retire;

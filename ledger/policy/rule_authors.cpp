@@ -13,11 +13,6 @@ bool requires_all_of(const ClaimRules& claims, const ClaimRules& others) {
         others, [&](const ClaimRule& claim) { return std::ranges::count(claims, claim) > 0; });
 }
 
-bool role_grants_more(const RoleRule& rule, const RoleRule& other) {
-    return is_widened(other.scopes, rule.scopes) ||
-           (!other.workspace.empty() && rule.workspace != other.workspace);
-}
-
 // The position of the rule with the same claims, or else of one that `rule` narrows. The size of
 // `before` if the rule is new.
 std::size_t earlier_role(const std::vector<RoleRule>& before, const RoleRule& rule) {
@@ -32,6 +27,11 @@ std::size_t earlier_role(const std::vector<RoleRule>& before, const RoleRule& ru
 }
 
 }  // namespace
+
+bool role_grants_more(const RoleRule& rule, const RoleRule& other) {
+    return is_widened(other.scopes, rule.scopes) ||
+           (!other.workspace.empty() && rule.workspace != other.workspace);
+}
 
 void RuleAuthors::add(const Event& event) {
     const std::uint64_t seq = event.envelope.seq;

@@ -12,6 +12,8 @@
 
 namespace keyledger { inline namespace ledger {
 
+bool role_grants_more(const RoleRule& rule, const RoleRule& other);
+
 // Follows each rule separately, because every edit of the identity document restates all of it.
 class RuleAuthors {
 public:
@@ -20,6 +22,10 @@ public:
 
     // The events that added or widened a rule that is still in force.
     std::vector<std::uint64_t> edits() const;
+    // The same for one entry of `sso.roles`.
+    const std::set<std::uint64_t>& edits_of_role(std::size_t place) const {
+        return roles_.at(place);
+    }
 
 private:
     using Edits = std::set<std::uint64_t>;

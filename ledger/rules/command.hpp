@@ -174,6 +174,8 @@ struct Offboard {
     std::uint64_t seen_seq = 0;
     std::vector<KeyId> holders{}, kept{};
     bool is_first = false;  // of its request's commands, so If-Match applies
+    // Sign-on rules to remove. One stays if its removal could give somebody more access.
+    std::vector<RoleRule> rules{};
 };
 
 // A token proves that its sender has it. A digest proves nothing: the ledger shows them all.

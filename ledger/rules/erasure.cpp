@@ -38,6 +38,7 @@ std::span<const NotErased> not_erased() {
         {"other_spellings", "texts in other records that name the person in another way"},
         {"identity_rules", "the identity document, and the claims that workloads trust"},
         {"session_marks", "hashes of the erased names, keyed with the signing key"},
+        {"feed_copies", "the --feed-copy files of edges that have stopped"},
     });
     return kinds;
 }

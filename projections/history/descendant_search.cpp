@@ -1,6 +1,7 @@
 #include "projections/history/descendant_search.hpp"
 
 #include "ledger/policy/admission.hpp"
+#include "ledger/policy/rule_removal.hpp"
 #include "ledger/policy/widening.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/sign_in.hpp"
@@ -33,17 +34,6 @@ DescendantKind descendant_kind(const KeyState& key) {
     return key.is_identity() ? DescendantKind::workload : DescendantKind::admin_key;
 }
 
-Descendant key_descendant(const KeyState& key, const Exposure& exposure, bool is_old_token) {
-    return {.kind = descendant_kind(key),
-            .exposure = exposure,
-            .id = to_text(key.id),
-            .name = key.settings.name,
-            .workspace = key.workspace,
-            .needs = key.workspace == system_slug ? key.scopes : std::vector<std::string>(),
-            .is_old_token = is_old_token,
-            .is_revoked = key.revoked_at.has_value()};
-}
-
 // Also if a wildcard has been narrowed or widened since.
 bool keeps_added_scope(const KeyState& key, const KeyScoped& edit) {
     const auto remains = [&](const std::string& scope) {
@@ -70,6 +60,17 @@ bool admits_the_same(const SsoSettings& one, const SsoSettings& other) {
 }
 
 }  // namespace
+
+Descendant key_descendant(const KeyState& key, const Exposure& exposure, bool is_old_token) {
+    return {.kind = descendant_kind(key),
+            .exposure = exposure,
+            .id = to_text(key.id),
+            .name = key.settings.name,
+            .workspace = key.workspace,
+            .needs = key.workspace == system_slug ? key.scopes : std::vector<std::string>(),
+            .is_old_token = is_old_token,
+            .is_revoked = key.revoked_at.has_value()};
+}
 
 DescendantSearch::DescendantSearch(const Tables& tables, const History& history,
                                    DescendantQuestion question, Timestamp now)
@@ -144,8 +145,10 @@ void DescendantSearch::look_at(const Event& event) {
         if (exposure) exposure->how = is_new ? "created" : "rotated";
         if (group->token != Digest{}) group_tokens_.try_emplace(group->token, exposure);
     }
-    if (const auto* identity = std::get_if<IdentitySet>(&event.body); identity && follows_rules_)
+    if (const auto* identity = std::get_if<IdentitySet>(&event.body); identity && follows_rules_) {
+        authors_.add(event);
         look_at_sign_on(event.envelope.seq, identity->document.sso, exposure);
+    }
     if (!exposure || event.envelope.workspace != system_slug) return;
     if (const KeyId* id = key_of(event.body)) look_at_admin(*id, *exposure);
     const bool may_widen = std::holds_alternative<KeyScoped>(event.body) ||
@@ -186,6 +189,7 @@ void DescendantSearch::look_at_webhook(const WebhookSet& set, std::optional<Expo
 void DescendantSearch::look_at_sign_on(std::uint64_t seq, const std::optional<SsoSettings>& sso,
                                        const std::optional<Exposure>& exposure) {
     const std::optional<SsoSettings> before = std::exchange(sso_, sso);
+    if (exposure) roles_before_[seq] = before.value_or(SsoSettings{}).roles;
     std::vector<RuleTrace> traces;
     if (!rules_.empty()) traces = rules_.rbegin()->second;
     std::erase_if(traces, [&](const RuleTrace& trace) {
@@ -276,6 +280,8 @@ std::vector<Descendant> DescendantSearch::found() const {
             held == held_.end() ? std::nullopt : admin_descendant(key.id, held->second);
         if (own && !own->is_old_token) continue;
         all.emplace_back(key_descendant(key, exposure, false)).kind = DescendantKind::widening;
+        all.back().ends_by_suspension = is_unclaimed_invitation(key);
+        all.back().is_block = is_unclaimed_invitation(key) && key.suspended_at;
     }
     const auto edges = tables_.edges();
     for (const auto& [id, group] : edges->groups) {
@@ -318,6 +324,28 @@ std::vector<Descendant> DescendantSearch::found() const {
     for (const Descendant& one : admitted_)
         if (listed.insert(label(one)).second) all.emplace_back(one).is_uncertain = true;
     std::ranges::sort(all, {}, [](const Descendant& one) { return one.exposure.at.seq; });
+    return all;
+}
+
+std::vector<Descendant> DescendantSearch::written_rules() const {
+    std::vector<Descendant> all;
+    for (std::size_t i = 0; sso_ && i < sso_->roles.size(); ++i) {
+        const RoleRule& rule = sso_->roles[i];
+        // An edit doesn't count if it only moved the rule, or if somebody has undone it.
+        const auto edit = std::ranges::find_if(identity_edits_, [&](const Descendant& one) {
+            const std::uint64_t seq = one.exposure.at.seq;
+            return authors_.edits_of_role(i).contains(seq) &&
+                   std::ranges::count(roles_before_.at(seq), rule) == 0;
+        });
+        if (edit == identity_edits_.end() || std::ranges::count(all, rule, &Descendant::rule) > 0)
+            continue;
+        all.push_back({.kind = DescendantKind::sign_on_rule,
+                       .exposure = edit->exposure,
+                       .id = rule_id(rule),
+                       .name = rule_text(rule),
+                       .workspace = rule.workspace,
+                       .rule = rule});
+    }
     return all;
 }
 

@@ -2,6 +2,7 @@
 // Finds what an administrator could still use after their own access has ended.
 
 #include "ledger/policy/lineage.hpp"
+#include "ledger/policy/rule_authors.hpp"
 #include "projections/history/history.hpp"
 #include "projections/indexes/index_cursor.hpp"
 #include "projections/tables/tables.hpp"
@@ -25,6 +26,7 @@ enum class DescendantKind : std::uint8_t {
     identity_edit,
     node,
     widening,
+    sign_on_rule,
 };
 
 // The event that gave the administrator, or one of their descendants, access to something.
@@ -43,7 +45,14 @@ struct Descendant {
     bool is_revoked = false;
     bool is_uncertain = false;  // it came through a sign-on rule, which may also admit colleagues
     Digest token{};             // of an edge group
+    // Of somebody else's invitation: if it were revoked, the sign-on rules might give more.
+    bool ends_by_suspension = false;
+    bool is_block = false;  // such an invitation that is suspended already
+    RoleRule rule{};
+    bool would_widen = false;  // removing the rule could give somebody more access
 };
+
+Descendant key_descendant(const KeyState& key, const Exposure& exposure, bool is_old_token);
 
 struct DescendantQuestion {
     KeyId ancestor{};
@@ -63,6 +72,8 @@ public:
     bool step();
     // The rest is for afterwards.
     std::vector<Descendant> found() const;
+    // The entries of `sso.roles` that a holder added or widened. They are not part of found().
+    std::vector<Descendant> written_rules() const;
     // The ancestor, and the admin keys, people and workloads that it can act as unless they ended.
     std::vector<KeyId> holders() const;
     // Appends customers' keys from some of the events at `from` and later, until `keys` has
@@ -118,6 +129,8 @@ private:
     std::map<WebhookId, WebhookTrace> webhooks_;
     std::map<std::uint64_t, Exposure> nodes_;
     std::vector<Descendant> identity_edits_;
+    std::map<std::uint64_t, std::vector<RoleRule>> roles_before_;  // each of these edits
+    RuleAuthors authors_;
     std::vector<std::pair<EventBody, Exposure>> admin_edits_;
     std::optional<SsoSettings> sso_;                         // as of `place_`
     std::map<std::uint64_t, std::vector<RuleTrace>> rules_;  // from each IdentitySet on

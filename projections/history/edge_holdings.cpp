@@ -109,6 +109,29 @@ std::vector<HoldingEdge> EdgeHoldings::holders_of(const PastErasure& erasure) co
     return holders;
 }
 
+bool EdgeHoldings::may_have_feed_copies() const {
+    return is_stuck_ || std::ranges::any_of(copies_, [](const auto& entry) {
+               return !entry.second.values_since.empty();
+           });
+}
+
+std::map<EdgeGroupId, std::string> EdgeHoldings::unattended_copies(
+    const PastErasure& erasure) const {
+    if (!may_have_feed_copies()) return {};
+    std::map<EdgeGroupId, std::string> groups;
+    for (const auto& [slug, created] : oldest_erased_keys(tables_, erasure)) {
+        for (const auto& [group, copy] : copies_) {
+            const auto since = copy.values_since.find(slug);
+            if (since != copy.values_since.end() && since->second < erasure.seq &&
+                created < copy.written_until && copy.erased_until <= erasure.last)
+                groups.emplace(group, copy.name);
+        }
+    }
+    for (const auto& [edge, holding] : holdings_)
+        if (!holding.edge.has_ended) groups.erase(holding.group);
+    return groups;
+}
+
 std::optional<EdgeRunId> EdgeHoldings::ended_run(std::uint64_t edge) const {
     const auto found = holdings_.find(edge);
     if (found == holdings_.end() || !found->second.edge.has_ended) return {};
@@ -116,8 +139,10 @@ std::optional<EdgeRunId> EdgeHoldings::ended_run(std::uint64_t edge) const {
 }
 
 void EdgeHoldings::disclose_to(Holding& holding, std::uint64_t seq) {
-    for (const std::string& slug : disclosed_[holding.group])
+    for (const std::string& slug : disclosed_[holding.group]) {
         holding.values_since.try_emplace(slug, seq);
+        copies_[holding.group].values_since.try_emplace(slug, seq);
+    }
 }
 
 void EdgeHoldings::apply(const Envelope& envelope, const EdgeGroupSet& set) {
@@ -125,6 +150,7 @@ void EdgeHoldings::apply(const Envelope& envelope, const EdgeGroupSet& set) {
         disclosed_.erase(set.group);
         return;
     }
+    copies_[set.group].name = set.name;
     disclosed_[set.group] = set.disclose == 0 ? std::vector<std::string>() : set.workspaces;
     for (auto& [edge, holding] : holdings_) {
         if (holding.group == set.group && !holding.edge.has_ended)
@@ -137,6 +163,7 @@ void EdgeHoldings::apply(const Envelope& envelope, const EdgeStarted& started) {
     Holding& holding = holdings_[started.edge];
     holding.edge = {.run = {started.edge, started.boot}, .name = started.name};
     holding.group = started.group;
+    copies_[started.group].written_until = UINT64_MAX;
     if (!may_keep_feed_copy(started.version)) {
         holding.values_since.clear();
         holding.due_until = 0;
@@ -156,6 +183,7 @@ void EdgeHoldings::apply(const Envelope& envelope, const EdgeStopped& stopped) {
     Holding& holding = found->second;
     holding.edge.has_ended = true;
     holding.ended_seq = envelope.seq;
+    copies_[holding.group].written_until = envelope.seq;
     // An operator who forgets an edge vouches for it. One who removes its whole group doesn't.
     const bool is_vouched_for =
         envelope.actor.kind == ActorKind::admin_key && disclosed_.contains(holding.group);
@@ -166,10 +194,13 @@ void EdgeHoldings::apply(const Envelope& envelope, const EdgeStopped& stopped) {
 void EdgeHoldings::apply(const Envelope& envelope, const ErasureFinished& finished) {
     const auto found = holdings_.find(finished.node);
     if (found == holdings_.end()) return;
-    if (envelope.actor.kind == ActorKind::admin_key)
+    if (envelope.actor.kind == ActorKind::admin_key) {
         holdings_.erase(found);
-    else
-        found->second.erased_until = std::max(found->second.erased_until, finished.until);
+        return;
+    }
+    found->second.erased_until = std::max(found->second.erased_until, finished.until);
+    GroupCopy& copy = copies_[found->second.group];
+    copy.erased_until = std::max(copy.erased_until, finished.until);
 }
 
 }}  // namespace keyledger::projections

@@ -36,6 +36,11 @@ public:
 
     // The edges that may still hold something that the erasure took.
     std::vector<HoldingEdge> holders_of(const PastErasure& erasure) const;
+    // Edges don't report their --feed-copy, so any that has had disclosed values may have left one.
+    bool may_have_feed_copies() const;
+    // The names of the groups whose copy may hold something that the erasure took, and that have no
+    // running edge to replace it.
+    std::map<EdgeGroupId, std::string> unattended_copies(const PastErasure& erasure) const;
     // The last run of an edge that has gone without deleting what it held.
     std::optional<EdgeRunId> ended_run(std::uint64_t edge) const;
     // How many edges some erasure waited for at the last read_on(), and at least 1 if events were
@@ -51,6 +56,14 @@ private:
         std::optional<std::uint64_t> addresses_since{};
         std::uint64_t ended_seq = 0;  // only counts while `edge.has_ended`
         std::uint64_t due_until = 0;  // the end of the newest erasure that concerns it
+        std::uint64_t erased_until = 0;
+    };
+
+    // It outlasts the group's edges, and the group.
+    struct GroupCopy {
+        std::string name{};
+        std::map<std::string, std::uint64_t> values_since{};
+        std::uint64_t written_until = UINT64_MAX;
         std::uint64_t erased_until = 0;
     };
 
@@ -70,6 +83,7 @@ private:
     std::atomic<std::size_t> outstanding_{0};
     std::map<EdgeGroupId, std::vector<std::string>> disclosed_;  // the workspaces of each group
     std::map<std::uint64_t, Holding> holdings_;                  // by edge
+    std::map<EdgeGroupId, GroupCopy> copies_;
 };
 
 }}  // namespace keyledger::projections

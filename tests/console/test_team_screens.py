@@ -101,15 +101,20 @@ class Team(SignOnCase):
         for name in ("spare", "gateway"):
             body = {"name": name, "environment": "admin", "scopes": ["keys:read"]}
             tokens[name] = eve.post("/v1/workspaces/system/keys", body).json["token"]
+        made = self.root.post("/v1/workspaces/system/keys", body | {"name": "wide"}).json
+        tokens["wide"] = made["token"]
+        eve.put(f"/v1/keys/{made['key']['id']}/scopes", {"scopes": ["keys:*"]})
         page.reload()
         button(page, "Suspend… Eve").click()
         page.get_by_label("End these too").check()
+        page.get_by_label("End what they widened").check()
+        expect(page.get_by_label("Widened or resumed: wide")).to_be_checked()
         page.get_by_label("Admin key: gateway").uncheck()
         page.get_by_label("Reason").fill("left")
         self.assert_fits(page)
         button(page, "Suspend access").click()
         expect(page.get_by_role("row", name="eve@example.com")).to_contain_text("Suspended")
-        for name, status in (("spare", 401), ("gateway", 200)):
+        for name, status in (("spare", 401), ("wide", 401), ("gateway", 200)):
             self.assertEqual(self.server.client(tokens[name]).get("/v1/me").status, status)
         (person,) = self.root.get("/v1/workspaces/system/keys?owner=eve@example.com").json["items"]
         self.root.post(f"/v1/keys/{person['id']}:revoke", {})

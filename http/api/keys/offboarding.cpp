@@ -1,11 +1,15 @@
 #include "http/api/keys/offboarding.hpp"
 
+#include "http/api/keys/offboarding_grants.hpp"
 #include "http/door/paging.hpp"
 #include "http/requests/common_fields.hpp"
+#include "ledger/policy/rule_removal.hpp"
+#include "ledger/rules/admin_grants.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/scope.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/descendant_search.hpp"
+#include "projections/history/stored_keys.hpp"
 
 #include <algorithm>
 #include <array>
@@ -24,6 +28,7 @@ struct OffboardBody {
     DescendantQuestion question;
     KeyEnding own = KeyEnding::revoke;
     std::optional<KeyEnding> customer_keys;  // nothing: they are kept
+    bool ends_widened = false, ends_rules = false;
     Remarks remarks;
 };
 
@@ -35,6 +40,9 @@ std::optional<std::string> existing_id(const Tables& tables, std::string_view te
         return to_text(*id);
     if (const auto id = parse_edge_group_id(text); id && tables.edges()->find_group(*id))
         return to_text(*id);
+    const auto identity = tables.identity();
+    const std::optional<SsoSettings>& sso = identity->document.sso;
+    if (sso && std::ranges::count(sso->roles, text, rule_id) > 0) return std::string(text);
     return {};
 }
 
@@ -44,6 +52,12 @@ OrProblem<OffboardBody> parse_offboarding(const AdminDoor& door, std::string_vie
     const auto read = [&](Members& members, OffboardBody& into) {
         read_remarks(members, into.remarks);
         if (members.optional("suspend").boolean()) into.own = KeyEnding::suspend;
+        into.ends_rules = members.optional("endRules").boolean();
+        const JsonField widened = members.optional("endWidened");
+        into.ends_widened = widened.boolean();
+        // The leaver chose these keys, and may have touched every administrator's.
+        if (into.ends_widened && into.remarks.force)
+            widened.refuse(FieldProblem::both_fields, {"endWidened, force"});
         const auto choice = members.required("customerKeys").word({"keep", "suspend", "revoke"});
         if (choice > 0U) into.customer_keys = choice == 1U ? KeyEnding::suspend : KeyEnding::revoke;
         const JsonField since = members.optional("since");
@@ -70,16 +84,18 @@ bool can_be_offboarded(const Tables& tables, const KeyId& id) {
     return entry.workspace.slug == system_slug && !is_sign_in(entry.state());
 }
 
-bool is_for_review(const Descendant& one) {
+bool is_for_review(const OffboardBody& body, const Descendant& one) {
     return one.kind == DescendantKind::identity_edit || one.kind == DescendantKind::node ||
-           one.kind == DescendantKind::widening || one.is_uncertain;
+           (one.kind == DescendantKind::widening && !body.ends_widened) || one.is_uncertain ||
+           one.is_block || one.would_widen;
 }
 
 std::optional<KeyEnding> ending_for(const OffboardBody& body, const Descendant& one) {
     // An invitation ends with its inviter in any case.
     const bool is_kept =
         body.question.kept.contains(one.id) && one.kind != DescendantKind::invitation;
-    if (is_kept || is_for_review(one)) return {};
+    if (is_kept || is_for_review(body, one)) return {};
+    if (one.ends_by_suspension) return KeyEnding::suspend;
     const std::optional<KeyEnding> ending =
         one.kind == DescendantKind::customer_key ? body.customer_keys : KeyEnding::revoke;
     return ending && one.is_old_token ? KeyEnding::retire : ending;
@@ -95,6 +111,8 @@ Offboard offboarding_of(const OffboardBody& body, const std::vector<Descendant>&
             command.webhooks.push_back(*parse_webhook_id(one.id));
         else if (one.kind == DescendantKind::edge_group)
             command.group_tokens.emplace_back(*parse_edge_group_id(one.id), one.token);
+        else if (one.kind == DescendantKind::sign_on_rule)
+            command.rules.push_back(one.rule);
         else if (command.keys.size() < items_per_command_max)
             command.keys.emplace_back(*parse_key_id(one.id), *ending);
     }
@@ -102,9 +120,9 @@ Offboard offboarding_of(const OffboardBody& body, const std::vector<Descendant>&
 }
 
 void write_descendant_members(JsonWriter& writer, const Descendant& one) {
-    constexpr std::array<std::string_view, 10> kinds{
-        "admin_key",  "invitation", "person",        "workload", "customer_key",
-        "edge_group", "webhook",    "identity_edit", "node",     "widening"};
+    constexpr std::array<std::string_view, 11> kinds{
+        "admin_key", "invitation",    "person", "workload", "customer_key", "edge_group",
+        "webhook",   "identity_edit", "node",   "widening", "sign_on_rule"};
     writer.field("kind", kinds.at(static_cast<std::size_t>(one.kind)));
     write_text_or_null(writer.key("id"), one.id);
     write_text_or_null(writer.key("name"), one.name);
@@ -113,24 +131,57 @@ void write_descendant_members(JsonWriter& writer, const Descendant& one) {
     writer.field("seq", one.exposure.at.seq).field("time", one.exposure.at.time);
 }
 
-std::string_view action_on(const Descendant& one, std::optional<KeyEnding> ending) {
-    if (!ending) return is_for_review(one) ? "review" : "keep";
-    if (one.kind == DescendantKind::webhook) return "remove";
+std::string_view action_on(const OffboardBody& body, const Descendant& one) {
+    const std::optional<KeyEnding> ending = ending_for(body, one);
+    if (!ending) return is_for_review(body, one) ? "review" : "keep";
+    if (one.kind == DescendantKind::webhook || one.kind == DescendantKind::sign_on_rule)
+        return "remove";
     if (ending == KeyEnding::retire) return "retire";
     return ending == KeyEnding::suspend ? "suspend" : "revoke";
 }
 
-void write_offboarded(JsonWriter& writer, const OffboardBody& body, const Authority& caller,
-                      const Descendant& one) {
-    const std::optional<KeyEnding> ending = ending_for(body, one);
+// Why the decision would refuse to end an item.
+struct EndingObstacles {
+    const Tables& tables;
+    const Authority& caller;
+    std::set<std::string> last_administrators{};
+
+    std::string_view of(const Descendant& one) const {
+        if (one.kind == DescendantKind::sign_on_rule) {
+            const auto allowed =
+                require_right_to_remove(StoredKeys(tables, nullptr), caller, one.rule);
+            if (allowed) return {};
+            return is_refusal(allowed.error(), Refusal::ends_caller) ? "ends_caller"
+                                                                     : "beyond_authority";
+        }
+        const auto is_held = [&](const std::string& scope) {
+            return covers(caller.scopes, scope) ||
+                   (scope == check_scope && covers(caller.scopes, verify_scope));
+        };
+        if (one.id == to_text(caller.admin_key())) return "ends_caller";
+        if (!std::ranges::all_of(one.needs, is_held)) return "beyond_authority";
+        return last_administrators.contains(one.id) ? "last_administrator" : "";
+    }
+};
+
+void write_offboarded(JsonWriter& writer, const OffboardBody& body,
+                      const EndingObstacles& obstacles, const Descendant& one) {
     write_descendant_members(writer.begin_object(), one);
-    writer.field("action", action_on(one, ending));
-    const auto is_held = [&](const std::string& scope) { return covers(caller.scopes, scope); };
-    if (ending && one.id == to_text(caller.admin_key()))
-        writer.field("obstacle", std::string_view("ends_caller"));
-    else if (ending && !std::ranges::all_of(one.needs, is_held))
-        writer.field("obstacle", std::string_view("beyond_authority"));
+    writer.field("action", action_on(body, one));
+    const std::string_view obstacle = ending_for(body, one) ? obstacles.of(one) : "";
+    if (!obstacle.empty()) writer.field("obstacle", obstacle);
+    if (one.would_widen) writer.field("why", std::string_view("would_widen"));
     writer.end_object();
+}
+
+void add_invitations_of_widened(const AdminDoor& door, const OffboardBody& body,
+                                std::vector<Descendant>& found) {
+    std::set<KeyId> ended;
+    for (const Descendant& one : found)
+        if (one.kind == DescendantKind::widening && ending_for(body, one))
+            ended.insert(*parse_key_id(one.id));
+    const auto open = open_invitations_of(door.tables(), door.history(), ended, door.now());
+    found.insert(found.end(), open.begin(), open.end());
 }
 
 struct ExposedKeys {
@@ -155,6 +206,7 @@ struct AdminSweep {
     std::string headers{};  // of the response, before any command
     std::optional<DescendantSearch> search{};
     std::map<std::uint64_t, Descendant> listed{};  // by all searches so far
+    std::vector<Descendant> rules{};               // by the last search
 
     // Only the last command says how far the changes have reached.
     PendingReceipt submit(AdminDoor& door, Exchange& exchange, const Caller& caller,
@@ -171,10 +223,17 @@ struct AdminSweep {
         Offboard command;
         const auto step = [&] {
             if (search->step()) return true;
-            const std::vector<Descendant> found = search->found();
-            for (const Descendant& one : found) listed[one.exposure.at.seq] = one;
+            std::vector<Descendant> found = search->found();
+            add_invitations_of_widened(door, body, found);
+            // An invitation that an earlier round suspended keeps the row that says so.
+            for (const Descendant& one : found)
+                if (!one.is_block || !listed.contains(one.exposure.at.seq))
+                    listed[one.exposure.at.seq] = one;
             command = offboarding_of(body, found);
             command.holders = search->holders();
+            if (body.ends_rules)
+                rules =
+                    rules_to_end(door.tables(), *search, command, body.question.kept, door.now());
             return false;
         };
         co_await door.history_thread().run(step);
@@ -182,6 +241,15 @@ struct AdminSweep {
         for (const std::string& text : body.question.kept)
             if (const std::optional<KeyId> id = parse_key_id(text)) command.kept.push_back(*id);
         co_return command;
+    }
+
+    // The rules go last, but a caller who can't remove them must be refused before anything ends.
+    Result<void> require_right_to_rules(const Tables& tables, const Authority& caller,
+                                        const OffboardBody& body) const {
+        const StoredKeys records(tables, nullptr);
+        for (const Descendant& one : rules)
+            if (ending_for(body, one)) TRY(require_right_to_remove(records, caller, one.rule));
+        return {};
     }
 
     // The first command ends all who can act. The next search finds what they did just before.
@@ -194,6 +262,8 @@ struct AdminSweep {
             const bool is_empty =
                 ending.keys.empty() && ending.group_tokens.empty() && ending.webhooks.empty();
             if (round > 0 && is_empty) co_return OrProblem<void>();
+            const auto allowed = require_right_to_rules(door.tables(), caller.authority, body);
+            if (!allowed) co_return allowed.error();
             ending.is_first = round == 0;
             ending.keys.emplace_back(ending.key, body.own);
             auto submitting = submit(door, exchange, caller, std::move(ending), body.remarks);
@@ -217,8 +287,9 @@ asio::awaitable<Handled> offboard(AdminDoor& door, Exchange& exchange, const Cal
     if (!can_be_offboarded(door.tables(), key)) co_return Rejection{Refusal::not_an_administrator};
     body->question.ancestor = key;
     AdminSweep sweep{.headers = exchange.response.headers};
+    Offboard unsent;
     if (is_preview) {
-        const Offboard unsent = co_await sweep.look(door, *body);
+        unsent = co_await sweep.look(door, *body);
         door.note_read(
             caller, query,
             {.route = "/v1/keys/{id}:offboard", .until = unsent.seen_seq, .of_key = key});
@@ -228,23 +299,36 @@ asio::awaitable<Handled> offboard(AdminDoor& door, Exchange& exchange, const Cal
     }
     const ExposedKeys exposed = co_await find_exposed_keys(door, *sweep.search, page);
     if (sweep.search->is_unreadable()) co_return ApiError::internal;
+    // Removing a rule ends every person's session, so it waits for the last page that ends keys.
+    const bool has_rules = is_preview || !body->customer_keys ? page.position == 0 : !exposed.next;
+    if (!has_rules) sweep.rules.clear();
     Offboard ending;
     ListWriter list;
     const auto write = [&] {
         ending = offboarding_of(*body, exposed.keys);
+        ending.rules = offboarding_of(*body, sweep.rules).rules;
+        EndingObstacles obstacles{door.tables(), caller.authority};
+        if (is_preview && body->ends_widened)
+            obstacles.last_administrators =
+                last_administrators_in(door.tables(), unsent, caller.authority, door.now());
         for (const auto& [seq, one] : sweep.listed)
             if (page.position == 0 || (!is_preview && ending_for(*body, one)))
-                write_offboarded(list.items(), *body, caller.authority, one);
+                write_offboarded(list.items(), *body, obstacles, one);
+        for (const Descendant& one : sweep.rules)
+            write_offboarded(list.items(), *body, obstacles, one);
         for (const Descendant& one : exposed.keys)
-            write_offboarded(list.items(), *body, caller.authority, one);
+            write_offboarded(list.items(), *body, obstacles, one);
     };
     co_await door.history_thread().once(write);
-    if (!is_preview && !ending.keys.empty()) {
+    const bool signs_caller_out =
+        !is_preview && !ending.rules.empty() && caller.authority.is_person();
+    if (!is_preview && (!ending.keys.empty() || !ending.rules.empty())) {
         auto submitting = sweep.submit(door, exchange, caller, std::move(ending), body->remarks);
         const auto receipt = co_await std::move(submitting);
         if (!receipt) co_return receipt.error();
     }
-    co_return answer_json(exchange, 200, list.finish_page(exposed.next));
+    co_return answer_json(exchange, 200,
+                          list.finish_page(signs_caller_out ? std::nullopt : exposed.next));
 }
 
 asio::awaitable<void> add_descendants(const AdminDoor& door, Exchange& exchange,

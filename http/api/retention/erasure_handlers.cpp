@@ -215,10 +215,18 @@ void write_erased_counts(JsonWriter& writer, const Tables& tables,
 }
 
 // The ledger doesn't record `found`, which would show whom the erasure concerned.
-void write_what_is_left(JsonWriter& writer, const ErasureFindings* found) {
+void write_what_is_left(JsonWriter& writer, const EdgeHoldings& holdings,
+                        const PastErasure& erasure, const ErasureFindings* found) {
     writer.key("notErased").begin_array();
-    for (const NotErased& kind : not_erased()) writer.value(kind.code);
+    for (const NotErased& kind : not_erased())
+        if (kind.code != "feed_copies" || holdings.may_have_feed_copies()) writer.value(kind.code);
     writer.end_array();
+    if (const auto copies = holdings.unattended_copies(erasure); !copies.empty()) {
+        writer.key("feedCopies").begin_array();
+        for (const auto& [group, name] : copies)
+            writer.begin_object().field("groupId", to_text(group)).field("name", name).end_object();
+        writer.end_array();
+    }
     if (!found) return;
     if (!found->unblocked.empty()) write_texts(writer.key("unblocks"), found->unblocked);
     if (!found->blocks.empty()) write_texts(writer.key("keptBlocks"), found->blocks);
@@ -294,15 +302,17 @@ bool write_erasure(JsonWriter& writer, const Tables& tables, const EdgeHoldings&
     write_erased_counts(writer, tables, erasure.times, erasure.values.size());
     writer.field("workingKeys", nullptr).field("revoked", erasure.revoked);
     write_nodes(writer.field("finished", finished), tables, erasure, light_edges, absent);
-    write_what_is_left(writer, found);
+    write_what_is_left(writer, holdings, erasure, found);
     writer.end_object();
     return finished;
 }
 
 // Of an erasure that did not happen: it was only looked for, or there is nothing to erase.
-Responded answer_without_erasure(Exchange& exchange, const Tables& tables,
-                                 const ErasureFindings& found) {
-    std::vector<ErasedKey> times;
+std::string findings_document(const Tables& tables, const EdgeHoldings& holdings,
+                              const ErasureFindings& found) {
+    PastErasure coming;
+    coming.seq = coming.last = tables.applied() + 1;
+    std::vector<ErasedKey>& times = coming.times;
     for (const auto& [id, key] : found.keys)
         times.insert(times.end(), key.times.begin(), key.times.end());
     const bool must_repeat =
@@ -320,9 +330,21 @@ Responded answer_without_erasure(Exchange& exchange, const Tables& tables,
         writer.field("movesToFormat", format);
     for (const char* const nobody : {"nodes", "absentEdges", "removedNodes"})
         writer.key(std::string_view(nobody)).begin_array().end_array();
-    write_what_is_left(writer, &found);
+    write_what_is_left(writer, holdings, coming, &found);
     writer.end_object();
-    return answer_json(exchange, 200, std::move(body));
+    return body;
+}
+
+asio::awaitable<Handled> answer_without_erasure(const AdminDoor& door, EdgeHoldings& holdings,
+                                                Exchange& exchange, const ErasureFindings& found) {
+    std::string body;
+    const auto read = [&] {
+        if (holdings.read_on()) return true;
+        body = findings_document(door.tables(), holdings, found);
+        return false;
+    };
+    co_await door.history_thread().run(read);
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
 Responded answer_text(Exchange& exchange, std::string body) {
@@ -374,7 +396,7 @@ asio::awaitable<Handled> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
     for (int looks = 1;; ++looks) {
         OrProblem<ErasureFindings> found = co_await search_for(door, subject);
         if (!found) co_return found.error();
-        if (is_preview) co_return answer_without_erasure(exchange, door.tables(), *found);
+        if (is_preview) co_return co_await answer_without_erasure(door, holdings, exchange, *found);
         if (found->working_keys == 0 || body->living != ErasedKeys::refused) {
             const auto erased =
                 co_await erase_surplus(door, exchange, caller, portals, found->values);
@@ -400,7 +422,8 @@ asio::awaitable<Handled> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
             continue;
         }
         if (!receipt) co_return receipt.error();
-        if (receipt->events == 0) co_return answer_without_erasure(exchange, door.tables(), *found);
+        if (receipt->events == 0)
+            co_return co_await answer_without_erasure(door, holdings, exchange, *found);
         co_return co_await answer_erasure(door, holdings, exchange, receipt->first_seq, 202,
                                           &*found);
     }

@@ -222,6 +222,33 @@ class Erasures(SavedFeedCase):
         edge.stop()
         self.assertFalse(file.exists())
 
+    def test_an_erasure_names_the_copy_of_a_stopped_group(self):
+        for owner in ("mary-early", "mary-late"):
+            self.key(self.slug, owner=owner)
+        self.key(self.workspace(), owner="mary-elsewhere")
+        group = self.group(self.slug, disclose=["owner"])
+        edge = self.far_edge("--feed-copy", self.copy, group=group).start()
+        eventually(self.copy.exists, 20, "a copy")
+
+        def erase(owner, query=""):
+            return self.root.post(PATH + query, {"owner": owner, "keys": "revoke"}).json
+
+        def once_finished(erasure):
+            finished(self.root, erasure["seq"])
+            return self.root.get(f"{PATH}/{erasure['seq']}").json
+
+        early = once_finished(erase("mary-early"))
+        edge.stop()
+        self.key(self.slug, owner="mary-new")
+        for erasure in (early, once_finished(early), erase("mary-elsewhere"), erase("mary-new")):
+            self.assertNotIn("feedCopies", erasure)
+        preview, late = erase("mary-late", "?preview=true"), erase("mary-late")
+        self.assertLess(self.root.delete(f"/v1/edge-groups/{group.id}").status, 300)
+        for erasure in (preview, late, once_finished(late)):
+            self.assertIn("feed_copies", erasure["notErased"])
+            self.assertEqual([one["groupId"] for one in erasure["feedCopies"]], [group.id])
+        self.assertIn(b"mary-late", self.copy.read_bytes())
+
     def test_an_erasure_waits_for_a_copy_that_cannot_be_replaced(self):
         self.key(self.slug, owner="alan-turing")
         group = self.group(self.slug, disclose=["owner"])

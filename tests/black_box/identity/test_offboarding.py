@@ -10,6 +10,10 @@ from harness.program import eventually
 from identity.people_case import ADMIN_KEYS, NEW_ADMIN, ROLES, PeopleCase
 
 
+def role_for(group: str, role: str) -> dict[str, object]:
+    return {"claims": {"groups": group}, "role": role}
+
+
 class LeaverCase(PeopleCase):
     def admin_by(self, client, scopes=("*",)):
         made = self.expect(client.post(ADMIN_KEYS, NEW_ADMIN | {"scopes": list(scopes)}), 201)
@@ -18,8 +22,6 @@ class LeaverCase(PeopleCase):
     def status(self, key):
         return self.document(key)["status"]
 
-
-class Offboarding(LeaverCase):
     def offboard(self, key, query="", client=None, **fields):
         body = {"customerKeys": "keep"} | fields
         return (client or self.root).post(f"/v1/keys/{key}:offboard{query}", body)
@@ -27,6 +29,8 @@ class Offboarding(LeaverCase):
     def actions(self, answer):
         return {item["id"]: item["action"] for item in self.expect(answer)["items"]}
 
+
+class Offboarding(LeaverCase):
     def webhook_by(self, client):
         held = self.enterContext(socket.socket())
         held.bind(("127.0.0.1", 0))
@@ -198,6 +202,125 @@ class Offboarding(LeaverCase):
                 chain.result()
         self.assertEqual(set(ended), set(made))
         self.assertEqual({self.status(key) for key in made}, {"revoked"})
+
+
+class Grants(LeaverCase):
+    def setUp(self):
+        super().setUp()
+        self.ada, self.leaver = self.admin_by(self.root)
+
+    def widen(self, key, scopes=("*",)):
+        self.expect(self.ada.put(f"/v1/keys/{key}/scopes", {"scopes": list(scopes)}))
+
+    def write_rules(self, *roles):
+        self.expect(self.ada.put("/v1/identity", self.identity(list(roles))))
+
+    def groups(self):
+        roles = self.expect(self.root.get("/v1/identity"))["sso"]["roles"]
+        return [one["claims"]["groups"] for one in roles]
+
+    def preview(self, client=None, **fields):
+        answer = self.offboard(self.leaver, "?preview=true", client, **fields)
+        return [one for one in self.expect(answer)["items"] if one["id"]]
+
+    def test_widened_keys_end_and_no_invitation_gives_way_to_a_rule(self):
+        bob, key = self.admin_by(self.root, ["keys:read"])
+        _, kept = self.admin_by(self.root, ["keys:read"])
+        _, rotated = self.admin_by(self.ada, ["keys:read"])
+        self.act(rotated, "rotate", {"grace": "1h"})
+        widened = self.expect(self.invite(email=f"a{self.email}"), 201)["id"]
+        for one in (key, kept, rotated):
+            self.widen(one)
+        self.widen(widened, ["keys:*"])
+        invited = self.expect(self.invite(bob), 201)["id"]
+        expected = {key: "revoke", rotated: "revoke", kept: "keep"}
+        expected |= {widened: "suspend", invited: "suspend"}
+        for query in ("?preview=true", ""):
+            self.assertEqual(self.status(key), "active")
+            answer = self.offboard(self.leaver, query, endWidened=True, keep=[kept])
+            self.assertEqual(self.actions(answer), expected)
+        self.assertEqual(
+            [self.status(one) for one in expected],
+            ["revoked", "revoked", "active", "suspended", "suspended"],
+        )
+        self.refused(self.try_sign_in(), 403, "person_blocked")
+
+    def test_a_caller_ends_nothing_that_they_could_not_end_alone(self):
+        _, key = self.admin_by(self.root, ["keys:read"])
+        self.widen(key)
+        self.write_rules(*ROLES, role_for("friends", "administrator"))
+        self.expect(self.root.put(f"/v1/keys/{self.leaver}/scopes", {"scopes": ["keys:read"]}))
+        weak, _ = self.admin_by(self.root, ["keys:*", "events:read"])
+        expiring = self.server.client(self.admin(["*"], expiresAt="+1h").token)
+        person, _ = self.sign_in(groups=["friends"])
+        for client, choice, obstacle, status, rule in (
+            (weak, "endWidened", "beyond_authority", 403, "beyond_authority"),
+            (weak, "endRules", "beyond_authority", 403, "beyond_authority"),
+            (expiring, "endRules", "beyond_authority", 403, "exceeds_caller"),
+            (person, "endRules", "ends_caller", 409, "ends_caller"),
+        ):
+            rows = self.preview(client, **{choice: True})
+            self.assertEqual([one["obstacle"] for one in rows if "obstacle" in one], [obstacle])
+            self.refused(self.offboard(self.leaver, "", client, **{choice: True}), status, rule)
+        self.assertEqual({self.status(key), self.status(self.leaver)}, {"active"})
+        self.assertIn("friends", self.groups())
+
+    def test_her_rules_go_unless_a_later_one_would_give_more(self):
+        first = role_for("friends", "administrator"), role_for("interns", "auditor")
+        self.write_rules(*first, *ROLES, role_for("audit", "auditor"))
+        friend, _ = self.sign_in(groups=["friends"])
+        rules = [one for one in self.preview(endRules=True) if one["kind"] == "sign_on_rule"]
+        self.assertEqual(
+            [(one["name"], one["action"], one.get("why")) for one in rules],
+            [
+                ("groups=friends -> administrator", "remove", None),
+                ("groups=interns -> auditor", "review", "would_widen"),
+                ("groups=audit -> auditor", "remove", None),
+            ],
+        )
+        command = ("keys", "offboard", self.leaver, "--customer-keys", "keep", "--yes")
+        self.cli(*command)
+        self.assertTrue(self.works(friend))
+        self.cli(*command, "--end-rules", "--keep", rules[2]["id"], status=5)
+        self.assertEqual(self.groups(), ["interns", "admins", "support", "audit"])
+        self.assertFalse(self.works(friend))
+        self.refused(self.try_sign_in(groups=["friends"]), 403, "no_role")
+
+    def test_a_rule_that_somebody_restored_is_not_hers(self):
+        self.write_rules(ROLES[0], role_for("support", "administrator"))
+        self.assertEqual([one["action"] for one in self.preview(endRules=True)], ["remove"])
+        self.configure()
+        self.assertEqual(self.preview(endRules=True), [])
+
+    def test_a_person_is_signed_out_only_after_the_last_page(self):
+        self.write_rules(*ROLES, role_for("audit", "auditor"))
+        slug = self.workspace()
+        keys = [self.key(slug).id for _ in range(2)]
+        for key in keys:
+            self.expect(self.ada.post(f"/v1/keys/{key}:rotate", {}))
+        person, _ = self.sign_in()
+        cursor, fields = "", {"customerKeys": "revoke", "endRules": True}
+        while cursor is not None:
+            page = self.offboard(self.leaver, f"?limit=1&cursor={cursor}", person, **fields)
+            cursor = self.expect(page)["nextCursor"]
+        self.assertEqual({self.status(key) for key in keys}, {"revoked"})
+        self.assertEqual(self.groups(), ["admins", "support"])
+        self.assertFalse(self.works(person))
+
+
+class WidenedRoot(LeaverCase):
+    def test_the_last_root_key_stays_although_she_resumed_it(self):
+        root = self.expect(self.root.get("/v1/me"))["id"]
+        ada, leaver = self.admin_by(self.root)
+        for verb in ("suspend", "resume"):
+            self.expect(ada.post(f"/v1/keys/{root}:{verb}", {}))
+        person, _ = self.sign_in()
+        for client, obstacle in ((self.root, "ends_caller"), (person, "last_administrator")):
+            rows = self.expect(self.offboard(leaver, "?preview=true", client, endWidened=True))
+            self.assertEqual([one["obstacle"] for one in rows["items"]], [obstacle])
+            self.refused(self.offboard(leaver, "", client, endWidened=True), 409, obstacle)
+        self.blames(self.offboard(leaver, "", person, endWidened=True, force=True), "/endWidened")
+        self.assertEqual(self.status(leaver), "active")
 
 
 class Blocks(LeaverCase):

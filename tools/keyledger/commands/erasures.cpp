@@ -77,6 +77,11 @@ std::string remaining_text(const JsonValue& erasure) {
     return text;
 }
 
+std::string feed_copy_text(const JsonValue& copy) {
+    return "the edges of the group " + cell_text(copy.find("name")) + " (" +
+           cell_text(copy.find("groupId")) + ") have stopped: if they had a --feed-copy, delete it";
+}
+
 std::string not_erased_text(const JsonValue& erasure) {
     std::string text = "\nThese are not erased, and may still name the person:\n";
     const auto kinds = not_erased();
@@ -84,6 +89,8 @@ std::string not_erased_text(const JsonValue& erasure) {
         const auto kind = std::ranges::find(kinds, code.text, &NotErased::code);
         text += "  " + (kind == kinds.end() ? cell_text(&code) : std::string(kind->text)) + '\n';
     }
+    for (const JsonValue& copy : items_at(erasure, "feedCopies"))
+        text += "    " + feed_copy_text(copy) + '\n';
     return text;
 }
 
@@ -177,10 +184,12 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
     return has_erased ? shown : api.fail("nothing was erased", ExitCode::not_found);
 }
 
-// These edges keep an erasure unfinished until the operator acts.
+// Absent edges and unattended feed copies keep erased data until the operator acts.
 ExitCode list_with_absent_edges(Api& api) {
-    std::set<std::string> edges;
-    const auto collect = [&edges](const JsonValue& erasure) {
+    std::set<std::string> edges, copies;
+    const auto collect = [&](const JsonValue& erasure) {
+        for (const JsonValue& copy : items_at(erasure, "feedCopies"))
+            copies.insert(feed_copy_text(copy));
         for (const JsonValue& edge : items_at(erasure, "absentEdges"))
             edges.insert(cell_text(edge.find("id")) + " at " + cell_text(edge.find("api")));
     };
@@ -190,6 +199,7 @@ ExitCode list_with_absent_edges(Api& api) {
                      " is absent, and its disk may still hold erased data: start it, or wipe the "
                      "disk and remove it from the cluster (a light edge: `edges forget`)",
                  ExitCode::success);
+    for (const std::string& copy : copies) api.fail("warning: " + copy, ExitCode::success);
     return listed;
 }
 

@@ -8,6 +8,7 @@ namespace {
 constexpr Column descendant_columns[] = {
     optional_column("ACTION", "action"),
     optional_column("OBSTACLE", "obstacle"),
+    optional_column("WHY", "why"),
     {"KIND", "kind"},
     {"ID", "id"},
     {"HOW", "how"},
@@ -53,11 +54,15 @@ ExitCode run_keys_offboard(Api& api) {
     if (!is_preview && !line.has("customer-keys"))
         return api.fail("--customer-keys must be keep, suspend or revoke; --dry-run lists the keys",
                         ExitCode::usage);
+    if (line.has("end-widened") && line.has("force"))
+        return api.fail("--end-widened and --force can't be combined", ExitCode::usage);
     RequestBody body(line);
     body.set("customerKeys", json_text(line.value("customer-keys").value_or("keep")));
     body.words("keep", "keep");
     body.text("since", "since");
     body.truth("suspend", "suspend");
+    body.truth("end-widened", "endWidened");
+    body.truth("end-rules", "endRules");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const auto call = [&](const std::string& query) {
@@ -73,6 +78,7 @@ ExitCode run_keys_offboard(Api& api) {
     }
     ItemStream output(api.list_format(), descendant_columns);
     std::string cursor;
+    bool leaves_rule = false;
     do {
         const auto page =
             api.understand(api.ask(call(query + "&cursor=" + url_encoded(cursor))), {"items"});
@@ -80,9 +86,16 @@ ExitCode run_keys_offboard(Api& api) {
         if (!page || !output.show(items_at(*page, "items")))
             return api.fail("offboarding is not finished; --dry-run shows what is left",
                             page ? ExitCode::error : page.error());
+        for (const JsonValue& item : items_at(*page, "items"))
+            leaves_rule = leaves_rule || text_at(item, "why") == "would_widen";
         cursor = text_at(*page, "nextCursor");
     } while (!cursor.empty());
-    return output.end() ? ExitCode::success : ExitCode::error;
+    if (!output.end()) return ExitCode::error;
+    if (!leaves_rule) return ExitCode::success;
+    return api.fail(std::string(is_preview ? "warning: " : "the rest has ended, but ") +
+                        "the rules marked would_widen stay, because removing them could give "
+                        "somebody more access; edit them with `keyledger identity set`",
+                    is_preview ? ExitCode::success : ExitCode::conflict);
 }
 
 }}  // namespace keyledger::tools

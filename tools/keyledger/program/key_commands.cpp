@@ -149,6 +149,8 @@ constexpr CommandFlag suspend_flags[] = {workspace_of_many, ids_file, if_match, 
 constexpr CommandFlag offboard_flags[] = {
     {"dry-run", "", "Only list what would happen"},
     {"customer-keys", "CHOICE", "keep, suspend or revoke; required without --dry-run"},
+    {"end-widened", "", "Also end the administrators that they widened or resumed"},
+    {"end-rules", "", "Also remove the sign-on rules that they wrote; signs all people out"},
     {"keep", "LIST", "IDs to leave alone, comma-separated"},
     {"since", "TIME", "Ignore what the administrator did before this time"},
     {"suspend", "", "Suspend the administrator instead of revoking them"},

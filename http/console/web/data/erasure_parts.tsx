@@ -58,6 +58,12 @@ export function Nodes({ of }: Properties): ReactElement {
           </li>
         );
       })}
+      {of.feedCopies?.map(({ groupId, name }) => (
+        <li key={groupId}>
+          <span title={groupId}>{name}</span>
+          <span className="status expiring">{text.eraseCopy}</span>
+        </li>
+      ))}
     </ul>
   );
 }

@@ -26,8 +26,19 @@ export function useOffboarding(item: Key, { write }: Writing): Offboarding {
   const [endsAll, setEndsAll] = useState(item.status === 'revoked');
   const [keep, setKeep] = useState<string[]>([]);
   const [choice, setChoice] = useState('');
+  const [endWidened, setEndWidened] = useState(false);
+  const [endRules, setEndRules] = useState(false);
   const path = `keys/${item.id}:`;
-  const request = useMemo(() => ({ keep, customerKeys: choice || 'keep' }), [keep, choice]);
+  // Older nodes refuse members that they don't know, so these two are sent only when chosen.
+  const request = useMemo(
+    () => ({
+      keep,
+      customerKeys: choice || 'keep',
+      ...(endWidened && { endWidened }),
+      ...(endRules && { endRules }),
+    }),
+    [keep, choice, endWidened, endRules],
+  );
   const preview = usePreview<Page<Descendant>>(
     mayOffboard(item) ? `${path}offboard?preview=true&limit=10` : null,
     request,
@@ -44,15 +55,17 @@ export function useOffboarding(item: Key, { write }: Writing): Offboarding {
       cursor = answer.body.nextCursor;
     }
   };
-  const row = ({ kind, id, name, seq, action }: Descendant): ReactNode => {
-    const stays = action === 'review' && id && kind !== 'node' ? ` (${text.offboardStays})` : '';
-    const label = `${text.offboardKinds[kind]}: ${name ?? id ?? seq}${stays}`;
+  const row = ({ kind, id, name, seq, action, obstacle }: Descendant, at: number): ReactNode => {
+    const stays = action === 'review' && id && kind !== 'node';
+    const note = endsAll && obstacle ? text.offboardObstacle : stays && text.offboardStays;
+    const label = `${text.offboardKinds[kind]}: ${name ?? id ?? seq}${note ? ` (${note})` : ''}`;
     const isFixed = action === 'review' || kind === 'customer_key' || kind === 'invitation';
-    if (!endsAll || !id || isFixed) return <p key={seq}>{label}</p>;
+    if (!endsAll || !id || isFixed) return <p key={at}>{label}</p>;
     const others = keep.filter((one) => one !== id);
-    return box(label, !keep.includes(id), (ends) => setKeep(ends ? others : [...others, id]), seq);
+    return box(label, !keep.includes(id), (ends) => setKeep(ends ? others : [...others, id]), at);
   };
-  const hasCustomers = nextCursor !== null || items.some(({ kind }) => kind === 'customer_key');
+  const has = (kind: Descendant['kind']): boolean => items.some((one) => one.kind === kind);
+  const hasCustomers = nextCursor !== null || has('customer_key');
   const descendants = (
     <>
       <Trouble problem={preview.problem} again={preview.again} />
@@ -62,6 +75,8 @@ export function useOffboarding(item: Key, { write }: Writing): Offboarding {
           {items.map(row)}
           {nextCursor && <p>…</p>}
           {box(text.offboardEnd, endsAll, setEndsAll)}
+          {endsAll && has('widening') && box(text.offboardWidened, endWidened, setEndWidened)}
+          {endsAll && has('identity_edit') && box(text.offboardRules, endRules, setEndRules)}
         </fieldset>
       )}
       {endsAll && hasCustomers && (
