@@ -1,7 +1,9 @@
 #include "ledger/log/export_archive.hpp"
 
 #include "ledger/log/descriptor.hpp"
+#include "ledger/log/export_partial.hpp"
 #include "ledger/log/tree_rows.hpp"
+#include "ledger/stored/removed_event.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -83,16 +85,17 @@ Result<void, LogFault> check_earlier_export(const std::string& place, const Tree
 
 Result<ExportArchive, LogFault> open_archive(const std::string& directory, const EventLog& log,
                                              std::uint64_t signed_size) {
-    const FileBytes manifest = read_export_file(directory, export_manifest_file);
+    const LocatedExport located = locate_export(directory);
+    const FileBytes manifest = located.manifest();
     if (manifest.is_missing)
         return LogFault{directory + " is not a complete export: it has no manifest.json"};
-    const FileBytes note = read_export_file(directory, export_checkpoint_file);
+    const FileBytes note = read_export_file(located.files, export_checkpoint_file);
     for (const FileBytes* file : {&manifest, &note}) TRY(file->status);
     const auto checkpoint = unverified_checkpoint(note.bytes);
     if (!checkpoint) return LogFault{directory + "/checkpoint is not a checkpoint"};
     const TreeHead& tree = checkpoint->tree;
     TRY(check_earlier_export(directory, tree, log, signed_size));
-    return ExportArchive{directory, tree};
+    return ExportArchive{located.files.place, tree, located.is_partial};
 }
 
 Result<void, LogFault> take_from(const ExportArchive& archive, const std::string& to,
@@ -112,6 +115,28 @@ Result<void, LogFault> take_from(const ExportArchive& archive, const std::string
     for (unsigned level = 0; level < tile_levels_max; ++level)
         TRY(take_all({.kind = TileKind::hashes, .level = level}));
     return {};
+}
+
+Result<FilledBundle, LogFault> fill_from(const std::optional<ExportArchive>& archive,
+                                         const ExportedTile& bundle) {
+    if (!archive || bundle.removed >= archive->tree.size)
+        return FilledBundle{std::string(bundle.bytes), true};
+    Tile last = bundle.tile;
+    last.width = archive->tree.size - archive->full();
+    const FileBytes file = read_export_tile(archive->directory, last);
+    TRY(file.status);
+    LogFault altered{archive->directory + tile_path(last) + " does not match the ledger"};
+    const auto kept = split_bundle(file.bytes), own = split_bundle(bundle.bytes);
+    if (!kept || !own || kept->size() != last.width) return altered;
+    FilledBundle filled;
+    for (std::size_t i = 0; i < own->size(); ++i) {
+        std::string_view entry = (*own)[i];
+        if (is_removed(entry) && i < kept->size()) entry = (*kept)[i];
+        if (stored_leaf_hash(entry) != bundle.leaves[i]) return altered;
+        filled.has_removed = filled.has_removed || is_removed(entry);
+        append_to_bundle(filled.bytes, entry);
+    }
+    return filled;
 }
 
 }}  // namespace keyledger::ledger

@@ -5,14 +5,6 @@
 
 namespace keyledger { inline namespace ledger {
 
-std::optional<std::uint64_t> export_size(const ExportFiles& files) {
-    if (!read_export_file(files, export_manifest_file).status) return {};
-    const FileBytes note = read_export_file(files, export_checkpoint_file);
-    const auto checkpoint = unverified_checkpoint(note.bytes);
-    if (!checkpoint) return {};
-    return checkpoint->tree.size;
-}
-
 std::optional<EventCursor::Item> ExportCursor::next() {
     if (!status_ || next_ >= std::min(size_, end_)) return {};
     const std::uint64_t place = next_ % tile_width_max;

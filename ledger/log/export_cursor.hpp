@@ -13,9 +13,6 @@
 
 namespace keyledger { inline namespace ledger {
 
-// How many events an export has by its checkpoint; nothing if it is no whole export.
-std::optional<std::uint64_t> export_size(const ExportFiles& files);
-
 // It believes what the files say: `audit verify` verifies them.
 class ExportCursor final : public EventCursor {
 public:

@@ -2,6 +2,7 @@
 
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/export_archive.hpp"
+#include "ledger/log/export_partial.hpp"
 #include "ledger/log/tree_rows.hpp"
 #include "ledger/log/unfinished_directory.hpp"
 #include "ledger/proof/saved_note.hpp"
@@ -21,6 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::uint64_t progress_every_bundles = 256;
+constexpr std::string_view tiles_folder = "tile";
 
 // The tiles of a tree that grows by whole bundles, as files. A resource of nothing.
 class Writer {
@@ -47,6 +49,17 @@ public:
         write(std::string_view(tile_path(tile)).substr(1), bytes);
     }
 
+    // Moves the tiles into a new folder, where all later files go too.
+    void descend(std::string_view folder) {
+        if (!status) return;
+        const fs::path outer = directory_, inner = outer / folder;
+        directory_ = inner.string();
+        std::error_code error;
+        fs::create_directory(inner, error);
+        if (!error) fs::rename(outer / tiles_folder, inner / tiles_folder, error);
+        if (error) status = LogFault{"write " + directory_ + ": " + error.message()};
+    }
+
     Result<void, LogFault> status;
 
 private:
@@ -65,22 +78,33 @@ void take_partial_tiles(const TreeWriter& tree, const TakeTile& take) {
 
 LogFault removed_event(std::uint64_t seq, const std::optional<ExportArchive>& archive) {
     const std::string event = "event seq=" + std::to_string(seq);
+    const char* const otherwise = ", or --allow-removed to export only its hash";
     if (archive) {
         return {event + " was removed by a rule, and " + archive->directory + " has only " +
-                std::to_string(archive->tree.size) + " events: use a later export"};
+                std::to_string(archive->tree.size) + " events: use a later export" + otherwise};
     }
-    return {event + " was removed by a rule: use --archive with an earlier export, which has it"};
+    return {event + " was removed by a rule: use --archive with an earlier export, which has it" +
+            otherwise};
 }
 
 Result<void, LogFault> write_files(const EventLog& log, const SignedCheckpoint& checkpoint,
                                    const std::vector<VerifierKey>& keys,
-                                   const std::optional<ExportArchive>& archive,
+                                   const std::optional<ExportArchive>& archive, bool allows_removed,
                                    const std::string& directory, const Progress& progress) {
     Writer writer(directory);
     const TreeHead& tree = checkpoint.checkpoint.tree;
+    bool is_partial = archive && archive->is_partial;
     const auto write = [&](const ExportedTile& exported) {
-        if (exported.removed) writer.status = removed_event(*exported.removed, archive);
-        writer.write(exported.tile, exported.bytes);
+        if (!exported.removed) {
+            writer.write(exported.tile, exported.bytes);
+        } else if (!allows_removed) {
+            writer.status = removed_event(*exported.removed, archive);
+        } else if (const auto filled = fill_from(archive, exported)) {
+            is_partial = is_partial || filled->has_removed;
+            writer.write(exported.tile, filled->bytes);
+        } else {
+            writer.status = filled.error();
+        }
         return writer.status.has_value();
     };
     TRY(for_each_tile(log, archive ? archive->full() : 0, tree, write, progress));
@@ -92,9 +116,14 @@ Result<void, LogFault> write_files(const EventLog& log, const SignedCheckpoint& 
         };
         TRY(take_from(*archive, directory, taken));
     }
+    if (is_partial) {
+        writer.write(partial_readme_file, partial_readme);
+        writer.descend(partial_export_folder);
+    }
     writer.write(export_key_file, export_key_lines(keys));
     writer.write(export_checkpoint_file, to_text(checkpoint.note));
-    writer.write(export_manifest_file, export_manifest(checkpoint.checkpoint));
+    writer.write(is_partial ? partial_manifest_file : export_manifest_file,
+                 export_manifest(checkpoint.checkpoint));
     return writer.status;
 }
 
@@ -106,12 +135,15 @@ Result<void, LogFault> write_export(const EventLog& log, const SignedCheckpoint&
     std::optional<ExportArchive> archive;
     if (to.archive) {
         archive = TRY(open_archive(*to.archive, log, checkpoint.checkpoint.tree.size));
+        if (archive->is_partial && !to.allows_removed)
+            return LogFault{*to.archive + " is a partial export: use --allow-removed to extend it"};
     }
     constexpr std::array names{export_key_file, export_checkpoint_file, export_manifest_file,
-                               std::string_view("tile")};
+                               tiles_folder,    partial_export_folder,  partial_readme_file};
     auto made = TRY(UnfinishedDirectory::make(to.directory, names));
     UnfinishedDirectory& unfinished = *made;
-    TRY(write_files(log, checkpoint, keys, archive, unfinished.path(), progress));
+    TRY(write_files(log, checkpoint, keys, archive, to.allows_removed, unfinished.path(),
+                    progress));
     return unfinished.finish();
 }
 

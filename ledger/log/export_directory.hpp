@@ -36,6 +36,8 @@ struct ExportTo {
     std::string directory;  // new
     // An earlier export: it has the events that a rule has removed since (export_archive.hpp).
     std::optional<std::string> archive{};
+    // Removed events that the archive lacks too make it a partial export (export_partial.hpp).
+    bool allows_removed = false;
 };
 
 // Writes the events that `checkpoint` covers into a new directory, "NAME.partial" until it is
@@ -49,7 +51,7 @@ struct ExportedTile {
     Tile tile;
     std::string_view bytes;
     std::span<const Digest> leaves{};  // the hashes of a bundle's events
-    // The bundle's first event that a rule has removed. If there is one, `bytes` is useless.
+    // The bundle's first event that a rule has removed. `bytes` has only the hashes of those.
     std::optional<std::uint64_t> removed{};
 };
 

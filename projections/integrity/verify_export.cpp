@@ -2,7 +2,10 @@
 
 #include "ledger/backup/backup_manifest.hpp"
 #include "ledger/base/filled_lines.hpp"
+#include "ledger/log/export_log.hpp"
+#include "ledger/log/export_partial.hpp"
 #include "ledger/proof/saved_note.hpp"
+#include "projections/integrity/hidden_changes.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -61,10 +64,11 @@ Result<void, Flaw> read_bundle_at(const ExportFiles& files, std::uint64_t begin,
     return {};
 }
 
-Result<void, Flaw> check_bundle(const ExportFiles& files, const TreeHead& tree,
-                                LedgerCheck& check) {
+Result<void, Flaw> check_bundle(const ExportFiles& files, const TreeHead& tree, LedgerCheck& check,
+                                HiddenChangeCheck* hidden) {
     std::vector<Row> tiles;
     const auto take = [&](std::string_view entry) {
+        if (hidden) hidden->add(entry);
         return check.add(entry, std::nullopt, tiles);
     };
     TRY(read_bundle_at(files, check.size(), tree, take));
@@ -91,10 +95,11 @@ Opened failed(std::string what) {
     return {.keys = {}, .checkpoint = {}, .wrong = of_files(std::move(what))};
 }
 
-Opened open_export(const ExportFiles& files, const std::vector<VerifierKey>& trusted) {
+Opened open_export(const LocatedExport& located, const std::vector<VerifierKey>& trusted) {
+    const ExportFiles& files = located.files;
     const FileBytes lines = read_export_file(files, export_key_file);
     const FileBytes note = read_export_file(files, export_checkpoint_file);
-    const FileBytes manifest = read_export_file(files, export_manifest_file);
+    const FileBytes manifest = located.manifest();
     if (manifest.is_missing) return failed(files.place + " is incomplete: it has no manifest.json");
     for (const FileBytes* file : {&lines, &note, &manifest}) {
         if (!file->status) return failed(file->status.error().what);
@@ -106,7 +111,8 @@ Opened open_export(const ExportFiles& files, const std::vector<VerifierKey>& tru
     if (!opened.checkpoint) return failed(files.place + "/checkpoint is not signed by a known key");
     if (filled_lines(manifest.bytes) !=
         filled_lines(export_manifest(opened.checkpoint->checkpoint)))
-        return failed(files.place + "/manifest.json does not match the checkpoint");
+        return failed(files.place + (located.is_partial ? "/partial.json" : "/manifest.json") +
+                      " does not match the checkpoint");
     return opened;
 }
 
@@ -130,9 +136,11 @@ ExportVerification with_signers(Verification found, const KeptCheckpoint& own,
 
 }  // namespace
 
-ExportVerification verify_export(const ExportFiles& files, const ExportTrust& trust,
+ExportVerification verify_export(const ExportFiles& given, const ExportTrust& trust,
                                  const Progress& progress) {
-    const Opened opened = open_export(files, trust.keys);
+    const LocatedExport located = locate_export(given);
+    const ExportFiles& files = located.files;
+    const Opened opened = open_export(located, trust.keys);
     if (opened.wrong) return refused(*opened.wrong);
     const TreeHead tree = opened.checkpoint->checkpoint.tree;
     std::vector<TreeHead> published{tree};
@@ -141,26 +149,35 @@ ExportVerification verify_export(const ExportFiles& files, const ExportTrust& tr
         if (!kept) return refused(of_files(file + " is not a checkpoint"));
         published.push_back(kept->tree);
     }
-    LedgerCheck check(std::move(published));
+    // What removed checks added up to is found by reading ahead, which needs a log.
+    const auto partial = located.is_partial
+                             ? std::make_unique<ExportLog>(files.place, tree.size, tree.size)
+                             : nullptr;
+    LedgerCheck check(std::move(published), partial.get());
+    check.recompute_sums();
+    HiddenChangeCheck hidden;
     Result<void, Flaw> checked;
     while (checked && check.size() < tree.size) {
-        checked = check_bundle(files, tree, check);
+        checked = check_bundle(files, tree, check, partial ? &hidden : nullptr);
         if (progress) progress(check.size(), tree.size);
     }
     if (checked) checked = check.finish();
     if (checked) checked = compare_partial_tiles(files, check.tree());
-    if (checked) checked = read_again(files, tree, OutdatedSealCheck(check.outdated_seals()));
+    if (checked)
+        checked = read_again(files, tree, OutdatedSealCheck(check.outdated_seals(), partial.get()));
     if (checked) checked = read_again(files, tree, ReviewListCheck(check.reviews()));
-    Verification found{.head = check.head(),
-                       .keys = check.chains().key_count(),
-                       .wrong = checked ? std::nullopt : std::optional(checked.error()),
-                       .newest = check.chains().time(),
-                       .outdated_seals = check.outdated_seals(),
-                       .rotations = check.rotations()};
+    if (checked && partial) checked = hidden.finish(*partial);
+    Verification found = check.verdict(checked);
     if (found.wrong) return {.found = std::move(found), .signers = {}};
     return with_signers(std::move(found),
                         {files.place + "/checkpoint", to_text(opened.checkpoint->note)},
                         {opened.keys, trust.kept});
+}
+
+Result<TreeHead, Flaw> self_signed_tree(const ExportFiles& files) {
+    const Opened opened = open_export({files, false}, {});
+    if (opened.wrong) return *opened.wrong;
+    return opened.checkpoint->checkpoint.tree;
 }
 
 }}  // namespace keyledger::projections

@@ -1,5 +1,5 @@
 #pragma once
-// Verifies an export from its files alone (ledger/log/export_directory.hpp).
+// Verifies an export from its files alone (ledger/log/export_directory.hpp, export_partial.hpp).
 
 #include "ledger/log/export_directory.hpp"
 #include "ledger/proof/signed_note.hpp"
@@ -33,7 +33,10 @@ struct ExportVerification {
 
 // Every file of the export is read and compared, whole. `progress(done, total)` is called now and
 // then. Any thread.
-ExportVerification verify_export(const ExportFiles& files, const ExportTrust& trust,
+ExportVerification verify_export(const ExportFiles& given, const ExportTrust& trust,
                                  const Progress& progress = {});
+
+// The tree of a complete export's checkpoint, if the export's own key signed it. Reads no tiles.
+Result<TreeHead, Flaw> self_signed_tree(const ExportFiles& files);
 
 }}  // namespace keyledger::projections

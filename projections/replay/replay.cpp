@@ -162,7 +162,8 @@ Result<void, LogFault> flush(EventLog& log, std::vector<Row>& rows, std::size_t 
 
 // Applies the event that comes next; false if it does not hold, and says why.
 bool replay_next(ReadAhead& events, Tables& tables, RestoreResult& result, HeldTree* tree,
-                 const BeforeApply& before, const AfterApply& after) {
+                 const BeforeApply& before, const AfterApply& after,
+                 const HasDetails& has_details) {
     const ReadEvent* read = events.next();
     const std::uint64_t seq = tables.next_seq();
     if (!read || read->seq != seq) {
@@ -179,11 +180,19 @@ bool replay_next(ReadAhead& events, Tables& tables, RestoreResult& result, HeldT
         result.damage = Damage{seq, *wrong};
         return false;
     }
+    // Confirming an archive of no events continues the stream, and changes nothing else.
+    std::unique_ptr<Event> substitute;
+    const auto* removal = std::get_if<DetailsRemoved>(&event->body);
+    if (removal && has_details && has_details(*removal)) {
+        substitute = std::make_unique<Event>(*event);
+        substitute->body = EventsArchived{};
+    }
+    const Event& applied = substitute ? *substitute : *event;
     if (before) {
-        result.status = before(*event, leaf);
+        result.status = before(applied, leaf);
         if (!result.status) return false;
     }
-    tables.apply(*event, leaf);
+    tables.apply(applied, leaf);
     tables.show_changed();  // the next event is held to what this one has made of its key
     if (after) after(*event, leaf);
     return true;
@@ -192,11 +201,11 @@ bool replay_next(ReadAhead& events, Tables& tables, RestoreResult& result, HeldT
 // Applies the events from where the tables are up to `end`; false at what does not hold.
 bool replay_until(const EventLog& log, Tables& tables, std::uint64_t end, RestoreResult& result,
                   HeldTree* tree, const BeforeApply& before, const AfterApply& after,
-                  const Progress& progress) {
+                  const Progress& progress, const HasDetails& has_details = {}) {
     ReadAhead events(log, tables.next_seq(), end);
     bool holds = true;
     while (tables.next_seq() < end) {
-        holds = replay_next(events, tables, result, tree, before, after);
+        holds = replay_next(events, tables, result, tree, before, after, has_details);
         if (!holds) break;
         const std::uint64_t replayed = ++result.restored.replayed;
         if (replayed % publish_every == 0) tables.publish();
@@ -251,7 +260,7 @@ RestoreResult replay(const EventLog& log, Tables& tables, std::uint64_t end,
 }
 
 RestoreResult restore(EventLog& log, Tables& tables, Rebuild rebuild, const Progress& progress,
-                      const AfterApply& after) {
+                      const AfterApply& after, const HasDetails& has_details) {
     RestoreResult result;
     const bool rebuilds =
         rebuild == Rebuild::always || (rebuild == Rebuild::if_needed && must_rebuild(log));
@@ -280,7 +289,7 @@ RestoreResult restore(EventLog& log, Tables& tables, Rebuild rebuild, const Prog
         held.emplace(log);
     }
     if (!replay_until(log, tables, log.next_seq(), result, held ? &*held : nullptr, before, after,
-                      progress)) {
+                      progress, has_details)) {
         return result;
     }
     if (rebuilds) {

@@ -41,13 +41,15 @@ std::optional<std::string> problem_of(const RestoreResult& result);
 
 using Progress = std::function<void(std::uint64_t done, std::uint64_t total)>;
 using AfterApply = std::function<void(const Event& event, const Digest& leaf)>;
+// Whether the log still has the details, as an archive does. Their removal is then not applied.
+using HasDetails = std::function<bool(const DetailsRemoved& removal)>;
 
 // Fills empty `tables`. A rebuild throws all that is derived away first, snapshots too, and makes
 // it again from the events; a crash in the middle is noticed, and the next start does it again.
 // Where nothing is made again, each event is held to the tree beside it.
 // `progress(done, total)` is called now and then.
-RestoreResult restore(EventLog& log, Tables& tables, Rebuild rebuild,
-                      const Progress& progress = {}, const AfterApply& after = {});
+RestoreResult restore(EventLog& log, Tables& tables, Rebuild rebuild, const Progress& progress = {},
+                      const AfterApply& after = {}, const HasDetails& has_details = {});
 
 // Whether `restore` rebuilds where it is needed: until then nothing derived can be relied on.
 bool must_rebuild(const EventLog& log);

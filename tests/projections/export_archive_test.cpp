@@ -3,6 +3,8 @@
 #include "ledger/log/export_archive.hpp"
 
 #include "ledger/log/tree_rows.hpp"
+#include "ledger/stored/removed_event.hpp"
+#include "projections/integrity/hidden_changes.hpp"
 #include "projections/integrity/verify_export.hpp"
 #include "tests/support/pruned_history.hpp"
 #include "tests/support/temporary_directory.hpp"
@@ -23,14 +25,17 @@ namespace fs = std::filesystem;
 
 class Exporter {
 public:
-    explicit Exporter(const EventLog& log) : log_(log) {}
+    explicit Exporter(const EventLog& log, bool allows_removed = false)
+        : log_(log), allows_removed_(allows_removed) {}
 
     // What is wrong; nothing if all that the log holds is there and verifies.
     std::string write(const std::string& to, const std::optional<std::string>& archive = {}) const {
         const TreeHead tree = stored_range(log_, log_.next_seq())->head();
         const std::vector<VerifierKey> keys{signer_.verifier()};
         const auto checkpoint = open_checkpoint(to_text(sign_checkpoint(tree, signer_)), keys);
-        if (const auto written = write_export(log_, *checkpoint, keys, {to, archive}); !written)
+        if (const auto written =
+                write_export(log_, *checkpoint, keys, {to, archive, allows_removed_});
+            !written)
             return written.error().what;
         return wrong_with(to);
     }
@@ -46,6 +51,7 @@ private:
     }
 
     const EventLog& log_;
+    const bool allows_removed_;
     const SignerKey signer_ = make_signer();
 };
 
@@ -94,6 +100,52 @@ TEST_CASE("an archive that is extended before each removal has all events") {
     }
     CHECK(exporter.write(directory.file("4")).find("use --archive") != std::string::npos);
     CHECK_FALSE(fs::exists(directory.file("4.partial")));
+}
+
+TEST_CASE("a partial export keeps all that earlier exports have") {
+    const std::uint64_t seed = test_seed();
+    INFO("KEYLEDGER_TEST_SEED=" << seed);
+    const TemporaryDirectory directory;
+    const std::string old = directory.file("old"), gap = directory.file("gap"),
+                      next = directory.file("next");
+    PrunedHistory ledger(seed);
+    const Exporter exporter(ledger.history.log, true);
+    const auto prune = [&] {
+        ledger.summarize();
+        ledger.seal();
+        REQUIRE(ledger.remove());
+    };
+    const auto hashes_in = [](const std::string& place) {
+        return verify_export(place, {}).found.removals.front().events;
+    };
+    grow(ledger);
+    REQUIRE(exporter.write(old) == "");
+    CHECK(fs::exists(old + "/manifest.json"));
+    const std::uint64_t archived = ledger.history.log.next_seq();
+    grow(ledger);
+    prune();
+    std::uint64_t lost = 0;
+    for (const ReplacedEvent& event : ledger.deleted)
+        if (event.seq >= archived) ++lost;
+    grow(ledger);
+    REQUIRE(exporter.write(gap, old) == "");
+    CHECK(hashes_in(gap) == lost);
+    prune();
+    CHECK(Exporter(ledger.history.log).write(next, gap).find("is a partial") != std::string::npos);
+    REQUIRE(exporter.write(next, gap) == "");
+    CHECK(hashes_in(next) == lost);
+}
+
+TEST_CASE("a hash that neither its stream nor a seal follows may be a change of a key") {
+    const PrunedHistory ledger(1);
+    for (const StreamKind kind : {StreamKind::uses, StreamKind::audit}) {
+        Envelope envelope;
+        envelope.stream.kind = kind;
+        HiddenChangeCheck check;
+        CHECK(check.finish(ledger.history.log).has_value());
+        check.add(removed_form(envelope, {}));
+        CHECK_FALSE(check.finish(ledger.history.log).has_value());
+    }
 }
 
 TEST_CASE("an archive must be whole, of the same ledger, and new enough") {

@@ -117,6 +117,19 @@ class Extending(ArchiveCase):
         self.assertEqual(cut.returncode, 6, cut.stderr)
         self.assertFalse((self.folder / "events").exists())
 
+    def test_altered_events_are_not_printed(self) -> None:
+        old = self.folder / "old"
+        self.export(old)
+        bundles = sorted(path for path in (old / "tile/entries").rglob("*") if path.is_file())
+        for number, path in enumerate(bundles):
+            honest = path.read_bytes()
+            path.write_bytes(honest.replace(self.home.encode(), self.home.upper().encode()))
+            result = run_program("audit", "export", "--archive", old)
+            self.assertEqual(result.returncode, 6, result.stderr)
+            self.assertIn(str(path), result.stderr)
+            self.assertEqual(len(result.stdout.splitlines()), number * 256)
+            path.write_bytes(honest)
+
 
 class AfterRemoval(PrunedCase):
     both_good = ArchiveCase.both_good

@@ -33,6 +33,7 @@ class Commands(TerminalCase):
             ("events list --limit 1 -o ocsf", "--no-personal"),
             ("edge-groups rotate us", "--grace 0s"),
             ("retention set --details 90d", "--archive optional"),
+            ("retention set --details forever --reads 90d", "--archive optional"),
         ):
             with self.subTest(command):
                 self.assert_advises(command, advice)

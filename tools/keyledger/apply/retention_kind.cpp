@@ -1,5 +1,6 @@
 #include "http/api/retention/retention_body.hpp"
 #include "tools/keyledger/apply/planner.hpp"
+#include "tools/keyledger/commands/retention_warning.hpp"
 
 namespace keyledger { inline namespace tools {
 
@@ -33,6 +34,8 @@ void plan_retention(ConfigPlanner& planner, ConfigChange& change) {
     change.compare(before, after);
     change.method = "PUT";
     change.body = after;
+    if (change.is_needed() && !stated.find("archive"))
+        warn_of_unarchived_removal(planner.api(), after, "`archive: required`");
     if (keeps_less)
         change.needs_yes = "the new retention rule keeps less, and removed details don't come back";
 }

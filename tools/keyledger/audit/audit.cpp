@@ -310,14 +310,14 @@ ExitCode export_archive(const CommandLine& line, const std::string& archive, Exp
         return tell(ExitCode::usage, "--archive with --data needs --format tiles");
     const auto opened = open_export_source(archive, line);
     if (!opened) return tell(opened.error().exit_code, opened.error().what);
-    const ExportSource& source = *opened;
-    const std::optional<std::uint64_t> size = export_size(source.files);
-    if (!size) return tell(ExitCode::error, archive + " is not a complete export");
+    ExportSource source = *opened;
+    const auto& outage = *source.outage;
+    const auto size = hold_to_checkpoint(source.files);
+    if (!size) return tell(outage.value_or(size.error()).exit_code, size.error().what);
     const auto from = [&](std::uint64_t seq) {
         return std::make_unique<ExportCursor>(source.files, *size, seq);
     };
     const ExitCode exported = export_asked(line, {*size, from}, format);
-    const auto& outage = *source.outage;
     return outage ? outage->exit_code : exported;
 }
 
@@ -363,6 +363,13 @@ ExitCode run_audit_replay(const CommandLine& line) {
 ExitCode run_audit_export(const CommandLine& line) {
     const std::string name = line.value("format").value_or("ndjson");
     const bool to_bucket = is_bucket_url(line.value("to").value_or(""));
+    if (line.has("allow-removed") && (to_bucket || line.has("confirm"))) {
+        return tell(ExitCode::usage,
+                    "an export with --allow-removed is not an archive: write it to a directory, "
+                    "without --confirm");
+    }
+    if (line.has("allow-removed") && name != "tiles")
+        return tell(ExitCode::usage, "--allow-removed needs --format tiles");
     if (line.has("confirm") && !to_bucket) {
         return tell(ExitCode::usage,
                     "--confirm needs --to s3://BUCKET/PREFIX; otherwise use `archive confirm`");

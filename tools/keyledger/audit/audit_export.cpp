@@ -2,7 +2,9 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/export_directory.hpp"
+#include "ledger/log/export_partial.hpp"
 #include "ledger/rules/retention.hpp"
+#include "ledger/stored/leaf_links.hpp"
 #include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/audit/audit.hpp"
 #include "tools/keyledger/audit/bucket_archive.hpp"
@@ -81,6 +83,40 @@ ExitCode export_to_bucket(const CommandLine& line, ArchiveInput input, ProgressL
     return confirm_upload(api, tree, bucket.url_of());
 }
 
+// Verifiers accept a hash only if the export also has the event that ordered its removal.
+bool has_unsigned_removal(const EventLog& log, std::uint64_t signed_size) {
+    const std::unique_ptr<EventCursor> cursor = log.scan(signed_size);
+    LeafLinks links;
+    while (const auto item = cursor->next())
+        if (read_links(item->leaf, links) && links.removal) return true;
+    return false;
+}
+
+ExitCode export_to_directory(const CommandLine& line, const ArchiveInput& input,
+                             ProgressLine& progress) {
+    const ExportTo to{*line.value("to"), line.value("archive"), line.has("allow-removed")};
+    if (to.archive && is_bucket_url(*to.archive)) {
+        return say(line, "a directory can only extend a directory: download the archive first",
+                   ExitCode::usage);
+    }
+    const std::uint64_t size = input.checkpoint.checkpoint.tree.size;
+    if (to.allows_removed && has_unsigned_removal(input.log, size)) {
+        return say(line,
+                   "no checkpoint covers the newest removal yet: let the server run, and try again",
+                   ExitCode::conflict);
+    }
+    const auto written = write_export(input.log, input.checkpoint, input.keys, to, input.progress);
+    progress.clear();
+    if (!written) return say(line, written.error().what, ExitCode::error);
+    if (locate_export(to.directory).is_partial) {
+        say(line,
+            "warning: this export is partial, with only the hashes of some removed events. It is "
+            "not an archive, and verifiers of 0.4.0 or older can't read it",
+            ExitCode::success);
+    }
+    return show("exported " + grouped(size) + " events to " + to.directory + "\n");
+}
+
 }  // namespace
 
 ExitCode run_audit_export_tiles(const CommandLine& line) {
@@ -114,18 +150,9 @@ ExitCode run_audit_export_tiles(const CommandLine& line) {
                        .bytes_done = done,
                        .bytes_all = total});
     };
-    if (is_bucket_url(*to))
-        return export_to_bucket(line, {*ledger.log, *file.checkpoint, keys, {}, advance}, progress);
-    const auto archive = line.value("archive");
-    if (archive && is_bucket_url(*archive)) {
-        return say(line, "a directory can only extend a directory: download the archive first",
-                   ExitCode::usage);
-    }
-    const auto written = write_export(*ledger.log, *file.checkpoint, keys, {*to, archive}, advance);
-    progress.clear();
-    if (!written) return say(line, written.error().what, ExitCode::error);
-    return show("exported " + grouped(file.checkpoint->checkpoint.tree.size) + " events to " + *to +
-                "\n");
+    const ArchiveInput input{*ledger.log, *file.checkpoint, keys, {}, advance};
+    if (is_bucket_url(*to)) return export_to_bucket(line, input, progress);
+    return export_to_directory(line, input, progress);
 }
 
 }}  // namespace keyledger::tools

@@ -176,7 +176,8 @@ private:
         // The later events are still uploaded, before the rule removes them too.
         if (!gap_) {
             gap_ = {bucket_.url_of(object_of(tile)) + " is missing or damaged, and event seq=" +
-                        std::to_string(*exported.removed) + " was removed by a rule: " + advice,
+                        std::to_string(*exported.removed) + " was removed by a rule: " + advice +
+                        "; --allow-removed exports only its hash, to a directory",
                     is_inside(tile, archived_) ? ExitCode::integrity : ExitCode::error};
         }
         return {};

@@ -1,6 +1,10 @@
 #include "tools/keyledger/audit/export_source.hpp"
 
+#include "ledger/log/export_partial.hpp"
+#include "ledger/log/export_proof.hpp"
+#include "projections/integrity/verify_export.hpp"
 #include "tools/keyledger/audit/bucket_archive.hpp"
+#include "tools/keyledger/report/verdict_code.hpp"
 
 #include <utility>
 
@@ -46,6 +50,24 @@ Result<ExportSource, Failure> open_export_source(const std::string& place,
         return as_file(bucket->get(folder + std::string(name), bytes_max), *outage);
     };
     return source;
+}
+
+Result<std::uint64_t, Failure> hold_to_checkpoint(ExportFiles& files) {
+    const LocatedExport located = locate_export(files);
+    if (located.is_partial) {
+        // Only the whole history shows that a hash hides nothing but a removed detail.
+        const Verification found = verify_export(files, {}).found;
+        if (found.wrong) return Failure{to_text(*found.wrong), verdict_code(found.wrong->what)};
+        files = located.files;
+        return found.head.size;
+    }
+    if (!located.manifest().status ||
+        !unverified_checkpoint(read_export_file(files, export_checkpoint_file).bytes))
+        return Failure{files.place + " is not a complete export"};
+    const auto tree = self_signed_tree(files);
+    if (!tree) return Failure{to_text(tree.error()), ExitCode::integrity};
+    files = with_proved_bundles(files, *tree);
+    return tree->size;
 }
 
 }}  // namespace keyledger::tools

@@ -18,4 +18,8 @@ struct ExportSource {
 
 Result<ExportSource, Failure> open_export_source(const std::string& place, const CommandLine& line);
 
+// Changes `files` so that they yield only events that the export's checkpoint covers, and returns
+// how many there are. It trusts the export's own key, so it doesn't show who made the export.
+Result<std::uint64_t, Failure> hold_to_checkpoint(ExportFiles& files);
+
 }}  // namespace keyledger::tools

@@ -2,6 +2,7 @@
 
 #include "ledger/log/expiry.hpp"
 #include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/retention_warning.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <string>
@@ -62,13 +63,9 @@ void add_kept(RequestBody& body, const CommandLine& line, const std::string& fla
 
 // What a newcomer would miss only in some weeks.
 void say_consequences(const Api& api, const JsonValue& rule) {
+    if (!api.line().has("archive")) warn_of_unarchived_removal(api, rule, "--archive required");
     const auto kept = parse_duration(text_at(rule, "details"));
     if (!kept || !api.line().has("details")) return;
-    if (text_at(rule, "archive") != "required" && !api.line().has("archive"))
-        api.fail(
-            "warning: without --archive required, details are removed permanently even if no "
-            "archive has them, and `audit export` then fails",
-            ExitCode::success);
     if (*kept >= hour_buckets_kept) return;
     api.fail("usage by hour will reach back only " + text_at(rule, "details") +
                  "; usage by day is kept forever",

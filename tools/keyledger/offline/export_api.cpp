@@ -5,6 +5,7 @@
 #include "http/hashes/hash_search.hpp"
 #include "http/jobs/job_stream.hpp"
 #include "ledger/log/format_row.hpp"
+#include "ledger/stored/removed_event.hpp"
 #include "projections/replay/replay.hpp"
 #include "projections/tables/index_feed.hpp"
 #include "replication/commit/closed_commit_log.hpp"
@@ -26,7 +27,7 @@ struct ExportApi::Ledger {
     Ledger(const VerifiedExport& from, std::uint64_t end)
         : log(from.directory, from.found.head.size, end) {}
 
-    Result<void, Failure> rebuild(ExportLog::Disclosed disclosed) {
+    Result<void, Failure> rebuild(ExportLog::Disclosed disclosed, bool hides_removed_details) {
         // No older program reads these rows, so they may have their most compact form.
         if (const auto written = log.put({stated_format(ledger_format_newest)}); !written)
             return Failure{written.error().what};
@@ -35,6 +36,10 @@ struct ExportApi::Ledger {
         IndexFeed feed(log, tables, index);
         const auto applied = [&](const Event& event, const Digest& leaf) {
             feed.offer(event, leaf);
+            if (std::holds_alternative<EventRemoved>(event.body)) {
+                const bool is_use = event.envelope.stream.kind == StreamKind::uses;
+                (is_use ? removed_uses_end : removed_reads_end) = event.envelope.seq + 1;
+            }
             if (index.end() % events_per_segment == 0)
                 index.store_segment(
                     [&](const std::vector<Row>& rows) { return log.put(rows).has_value(); });
@@ -44,13 +49,21 @@ struct ExportApi::Ledger {
                 seal.seq = event.envelope.seq;
             }
         };
+        const auto has_details = [&](const DetailsRemoved& removal) {
+            return !hides_removed_details && !lacks_unremoved(removal.details);
+        };
         ProgressLine progress;
-        const RestoreResult result =
-            restore(log, tables, Rebuild::always, progress_on(progress, "replayed"), applied);
+        const RestoreResult result = restore(
+            log, tables, Rebuild::always, progress_on(progress, "replayed"), applied, has_details);
         if (const auto problem = problem_of(result))
             return Failure{*problem, result.status ? ExitCode::integrity : ExitCode::error};
-        // The export has the details that retention removed, but the server answered without them.
         for (const Details details : {Details::uses, Details::reads}) {
+            if (lacks_unremoved(details)) {
+                return Failure{
+                    "this partial export lacks details that the ledger still had at event " +
+                    std::to_string(log.next_seq() - 1) + ": use an export that has them"};
+            }
+            if (!hides_removed_details) continue;
             const auto until = tables.retention()->removal(details).until;
             if (const auto written = log.put(DetailsRemover::rows_for(details, until)); !written)
                 return Failure{written.error().what};
@@ -60,12 +73,37 @@ struct ExportApi::Ledger {
         return {};
     }
 
+    // Whether the export lacks details that no removal in the tables accounts for.
+    bool lacks_unremoved(Details details) const {
+        const std::uint64_t end = details == Details::uses ? removed_uses_end : removed_reads_end;
+        return end > tables.retention()->removal(details).until;
+    }
+
+    // The keys' heads after the last removed check. Later events state the totals.
+    Result<StreamHeads, Failure> heads_after_removal() const {
+        Chains chains;
+        const std::unique_ptr<EventCursor> cursor = log.scan(0);
+        for (LeafLinks links; chains.next_seq() < removed_uses_end;) {
+            const auto item = cursor->next();
+            if (!item || !read_links(item->leaf, links) ||
+                chains.add(links, stored_leaf_hash(item->leaf)) != nullptr)
+                return Failure{"can't read the export"};
+        }
+        LostTotals lost(log);
+        SealCheck seals;
+        seals.resume_after_removal({}, lost, chains);
+        if (chains.lacks_uses() || seal.at_seq < seals.state().known_from)
+            return Failure{"the export has no seal of the key histories after its removed checks"};
+        return seals.state().heads;
+    }
+
     Result<void, Failure> hash_sealed_heads() {
         if (seal.seq == 0) return Failure{"the export has no seal of the key histories yet"};
-        StreamHeadsKeeper keeper({}, 0);
+        StreamHeads heads = TRY(heads_after_removal());
+        StreamHeadsKeeper keeper(std::move(heads), removed_uses_end);
         ProgressLine progress;
         const Progress advance = progress_on(progress, "hashed");
-        const std::unique_ptr<EventCursor> cursor = log.scan(0);
+        const std::unique_ptr<EventCursor> cursor = log.scan(keeper.next_seq());
         for (LeafLinks links; keeper.next_seq() <= seal.at_seq; keeper.add(links)) {
             const auto item = cursor->next();
             if (!item || !read_links(item->leaf, links)) return Failure{"can't read the export"};
@@ -79,6 +117,8 @@ struct ExportApi::Ledger {
     Tables tables;
     const History history{log, tables.use_tail(), &tables.event_index()};
     SealedHeads seal;  // the last one
+    // One past the last event of which the export has only the hash.
+    std::uint64_t removed_uses_end = 0, removed_reads_end = 0;
 };
 
 // The parts that handlers are given. Those that write are never started.
@@ -130,7 +170,7 @@ ExportApi::~ExportApi() = default;
 Result<void, Failure> ExportApi::replay(const VerifiedExport& from, ExportView view) {
     const TreeHead head = unverified_checkpoint(view.end).value().tree;
     ledger_ = std::make_unique<Ledger>(from, head.size);
-    TRY(ledger_->rebuild(std::move(view.disclosed)));
+    TRY(ledger_->rebuild(std::move(view.disclosed), view.hides_removed_details));
     if (view.proves_keys) TRY(ledger_->hash_sealed_heads());
     const std::optional<TreeWriter> tree = TreeWriter::open(ledger_->log);
     if (!tree || tree->head() != head)

@@ -20,6 +20,8 @@ struct ExportView {
     bool proves_keys = false;  // takes another pass over the events
     Timestamp now{};           // unless the last event is later
     ExportLog::Disclosed disclosed{};
+    // Answer as the server did, without the details that retention had removed by `end`.
+    bool hides_removed_details = false;
 };
 
 class ExportApi final : public ApiCalls {

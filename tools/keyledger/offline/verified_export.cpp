@@ -1,6 +1,7 @@
 #include "tools/keyledger/offline/verified_export.hpp"
 
 #include "ledger/backup/backup_manifest.hpp"
+#include "ledger/log/export_partial.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
 
@@ -20,19 +21,24 @@ Result<VerifiedExport, Failure> open_verified_export(const CommandLine& line,
         keys.insert(keys.end(), given->begin(), given->end());
     }
     if (keys.empty()) return no_key;
-    const std::string directory = line.value("export").value_or("");
+    std::string directory = line.value("export").value_or("");
     if (std::error_code error; !std::filesystem::is_directory(directory, error))
         return Failure{"--export: " + directory + " is not a directory", ExitCode::not_found};
+    directory = locate_export(directory).files.place;
     std::string note = as_signed(read_export_file(directory, export_checkpoint_file).bytes);
     const auto own = open_checkpoint(note, keys);
+    ProgressLine progress;
     for (const KeptCheckpoint& other : kept) {
         const auto later = open_checkpoint(other.note, keys);
         if (!own || !later || later->checkpoint.tree.size <= own->checkpoint.tree.size) continue;
+        const Verification alone =
+            verify_export(directory, {keys, {}}, progress_on(progress)).found;
+        const std::string restores =
+            alone.wrong ? "" : restores_before(alone.losses, later->checkpoint.tree.size);
         return Failure{"the export has " + grouped(own->checkpoint.tree.size) + " events, but " +
                        other.file + " covers " + grouped(later->checkpoint.tree.size) +
-                       ": ask for a newer export"};
+                       ": ask for a newer export" + restores};
     }
-    ProgressLine progress;
     Verification found =
         verify_export(directory, {keys, std::move(kept)}, progress_on(progress)).found;
     if (found.wrong) return Failure{to_text(*found.wrong), verdict_code(found.wrong->what)};

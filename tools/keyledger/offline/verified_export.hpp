@@ -12,7 +12,7 @@ inline constexpr std::string_view export_lacks_personal =
     "an export has no personal values: names, owners, metadata, reasons and addresses are empty";
 
 struct VerifiedExport {
-    std::string directory;
+    std::string directory;          // the folder that has its tiles
     std::string note;               // its checkpoint
     std::vector<VerifierKey> keys;  // as given
     Verification found;
