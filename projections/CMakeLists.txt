@@ -43,6 +43,7 @@ add_library(projections STATIC
     indexes/notice_rows.cpp
     notices/notice.cpp
     notices/notice_feed.cpp
+    integrity/hidden_changes.cpp
     integrity/key_proof.cpp
     integrity/lost_totals.cpp
     tables/key_record.cpp
@@ -120,6 +121,10 @@ add_library(projections STATIC
     lists/sorted_page.cpp
     integrity/lean_check.cpp
     integrity/packed_heads.cpp
+    integrity/packed_amounts.cpp
+    integrity/statement_check.cpp
+    integrity/statement_figures.cpp
+    integrity/summary_check.cpp
     integrity/verify.cpp
     integrity/verify_export.cpp
     integrity/outdated_seals.cpp

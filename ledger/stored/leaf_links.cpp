@@ -1,6 +1,7 @@
 #include "ledger/stored/leaf_links.hpp"
 
 #include "ledger/stored/event_codec.hpp"
+#include "ledger/stored/leaf_counts.hpp"
 #include "ledger/stored/numbers.hpp"
 #include "ledger/stored/personal.hpp"
 #include "ledger/stored/removed_event.hpp"
@@ -188,6 +189,13 @@ bool read_place(std::string_view stored, LeafLinks& links) {
     return true;
 }
 
+template <class Case>
+std::optional<StructView> leaf_body(std::string_view leaf) {
+    const auto event = root_struct(leaf);
+    if (!event || (*event)[StoredBody::tag] != StoredBody::tag_of<Case>) return {};
+    return required_struct(*event, schema::Event::body);
+}
+
 }  // namespace
 
 // Verification calls this for every event, so its helpers are inlined.
@@ -238,6 +246,51 @@ std::optional<KeyId> created_key(std::string_view leaf) {
     const auto event = root_struct(leaf);
     if (!event || (*event)[StoredBody::tag] != StoredBody::tag_of<schema::KeyCreated>) return {};
     return KeyId{(*event)[schema::Event::stream_key]};
+}
+
+[[gnu::flatten]] void read_row_counts(std::string_view leaf, std::vector<RowCounts>& rows) {
+    using Row = schema::UseRow;
+    rows.clear();
+    const auto body = leaf_body<schema::KeysUsed>(leaf);
+    if (!body) return;
+    each_element(*body, schema::KeysUsed::rows, [&](const StructView& row) {
+        rows.push_back({.key = {row[Row::key]},
+                        .last = at(row[Row::last]),
+                        .outcome = row[Row::outcome],
+                        .count = row[Row::count],
+                        .refunded = row[Row::refunded],
+                        .cost = row[Row::cost],
+                        .excess = row[Row::excess],
+                        .is_billed = row[Row::billed] != 0});
+        RowCounts& counts = rows.back();
+        if (!counts.is_billed) return;
+        counts.first = at(row[Row::first]);
+        counts.used_at = at(row[Row::used_at]);
+        counts.billed_checks = row[Row::billed_checks];
+        counts.billed_units = row[Row::billed_units];
+        counts.billed_refunds =
+            std::uint64_t{row[Row::billed_refund]} + row[Row::billed_late_refund];
+        counts.from_credits = row[Row::from_credits];
+        counts.overage = row[Row::overage];
+        counts.is_trade = counts.billed_units > 0 && !linked_text(row, Row::refunded_to).empty();
+        counts.has_meters = !row[Row::meters].is_null();
+    });
+}
+
+bool leaf_begins_customer(std::string_view leaf) {
+    const auto is_customer = [](const StructView& body, auto field) {
+        const auto settings = required_struct(body, field);
+        return settings && !(*settings)[schema::Settings::customer_since].is_null();
+    };
+    if (const auto created = leaf_body<schema::KeyCreated>(leaf))
+        return is_customer(*created, schema::KeyCreated::settings);
+    const auto changed = leaf_body<schema::KeyChanged>(leaf);
+    return changed && is_customer(*changed, schema::KeyChanged::after) &&
+           !is_customer(*changed, schema::KeyChanged::before);
+}
+
+bool leaf_states_sums(std::string_view leaf) {
+    return leaf_body<schema::StatementsPosted>(leaf) || leaf_body<schema::UsageSummarized>(leaf);
 }
 
 // A commitment is a list of bytes, and so stands at a whole word.

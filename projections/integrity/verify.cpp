@@ -52,10 +52,38 @@ Flaw narrowed(Flaw wrong, const EventLog& log) {
     return doubted ? at(doubted->begin, wrong_with(*doubted)) : wrong;
 }
 
+std::string differs_from_checkpoint(std::uint64_t size) {
+    return "the first " + std::to_string(size) + " events do not match the signed checkpoint";
+}
+
+Verification run_verifier(LogVerifier& verifier, const EventLog& log, const Progress& progress) {
+    for (std::uint64_t steps = 1; verifier.step(); ++steps)
+        if (steps % leaves_per_progress == 0 && progress) progress(verifier.size(), log.next_seq());
+    Verification found = verifier.result();
+    if (found.wrong) return found;
+    ReviewListCheck lists(verifier.reviews());
+    for (const auto cursor = log.scan(0); lists.wants_more();) {
+        const auto item = cursor->next();
+        if (!item) break;
+        lists.add(item->leaf);
+    }
+    if (const auto listed = lists.finish(); !listed) found.wrong = listed.error();
+    return found;
+}
+
 }  // namespace
+
+std::string restores_before(std::span<const LostHistory> losses, std::uint64_t size) {
+    std::string text;
+    for (const LostHistory& lost : losses)
+        if (lost.kept < size) text += "; " + to_text(lost);
+    if (text.empty()) return text;
+    return text + ". That may explain the difference, but does not show what was lost, or why";
+}
 
 LedgerCheck::LedgerCheck(std::vector<TreeHead> published, const EventLog* log, CheckSaves saves)
     : log_(log), published_(std::move(published)) {
+    if (!published_.empty()) own_ = published_.front();
     std::ranges::sort(published_, {}, &TreeHead::size);
     if (!log_) return;
     if (saves == CheckSaves::memory)
@@ -69,9 +97,9 @@ Result<void, Flaw> LedgerCheck::add(std::string_view leaf, std::optional<std::st
     const std::uint64_t seq = tree_.size();
     TRY(compare_published());
     // A stored ledger states its format; an export doesn't.
-    if (!log_ && !first_newer_ && is_of_newer_format(leaf)) first_newer_ = seq;
+    if (!personal && !first_newer_ && is_of_newer_format(leaf)) first_newer_ = seq;
     if (first_newer_) {
-        tree_.append(leaf_hash(leaf), tiles);
+        tree_.append(log_ ? stored_leaf_hash(leaf) : leaf_hash(leaf), tiles);
         return {};
     }
     if (!read_links(leaf, links_)) return at(seq, "is damaged");
@@ -89,14 +117,32 @@ Result<void, Flaw> LedgerCheck::add(std::string_view leaf, std::optional<std::st
     if (!wrong) wrong = check_seal();
     if (!wrong) wrong = feeds_.add(leaf, links_, hash);
     if (wrong) return at(seq, wrong);
-    if (links_.stream.kind == StreamKind::ledger) {
-        const auto event = decode(leaf, {});
-        if (const auto* rotated = event ? std::get_if<LogKeyRotated>(&event->body) : nullptr)
-            rotations_.push_back({seq, rotated->before, rotated->after});
-    }
+    if (const auto checked = check_contents(leaf); !checked) wrong_sum_ = at(seq, checked.error());
     tree_.append(hash, tiles);
     if (links_.stream.kind == StreamKind::ledger && reviews_.add(leaf)) reviews_.end = tree_.head();
     return {};
+}
+
+Result<void, std::string> LedgerCheck::check_contents(std::string_view leaf) {
+    const bool adds_up = recomputes_sums_ && !wrong_sum_;
+    if (adds_up) {
+        read_row_counts(leaf, rows_);
+        summaries_.add(links_, rows_);
+        TRY(statements_.add(leaf, links_, rows_));
+    }
+    if (links_.stream.kind != StreamKind::ledger) {
+        if (adds_up && leaf_states_sums(leaf)) return std::string("is in the wrong stream");
+        return {};
+    }
+    const auto event = decode(leaf, {});
+    if (!event && adds_up && leaf_states_sums(leaf)) return std::string("is damaged");
+    if (!event) return {};
+    if (const auto* rotated = std::get_if<LogKeyRotated>(&event->body))
+        rotations_.push_back({links_.seq, rotated->before, rotated->after});
+    if (const auto lost = lost_history_in(*event)) losses_.push_back(*lost);
+    if (!adds_up) return {};
+    TRY(summaries_.add(*event));
+    return statements_.add(*event);
 }
 
 const char* LedgerCheck::check_seal() {
@@ -117,22 +163,52 @@ Result<void, Flaw> LedgerCheck::check_removal() {
 // The trees of the size that is reached.
 Result<void, Flaw> LedgerCheck::compare_published() {
     while (compared_ < published_.size() && published_[compared_].size == tree_.size()) {
-        if (tree_.head() != published_[compared_])
-            return Flaw{std::nullopt, "the first " + std::to_string(tree_.size()) +
-                                          " events do not match the signed checkpoint"};
+        if (tree_.head() != published_[compared_]) {
+            if (!forked_) forked_ = size();
+            if (published_[compared_] == own_)
+                return Flaw{std::nullopt, differs_from_checkpoint(*forked_)};
+        }
         compared_ += 1;
     }
     return {};
 }
 
+// Anybody who can write the files can append a record that nobody has signed.
+std::string LedgerCheck::signed_restores_before(std::uint64_t size) const {
+    if (tree_.size() < own_.size) return {};
+    const auto end = std::ranges::lower_bound(losses_, own_.size, {}, &LostHistory::seq);
+    return restores_before({losses_.begin(), end}, size);
+}
+
 Result<void, Flaw> LedgerCheck::finish() {
     TRY(compare_published());
+    if (forked_)
+        return Flaw{std::nullopt,
+                    differs_from_checkpoint(*forked_) + signed_restores_before(*forked_)};
     if (const auto seq = erasures_.first_unexplained())
         return at(*seq, "lacks personal data that its hashes cover, and no event erased it");
-    if (compared_ == published_.size())
-        return first_newer_ ? at(*first_newer_, has_newer_format) : check_removals_explained();
-    return at(size(), "is missing: " + std::to_string(published_.back().size) +
-                          " events were signed, but the ledger has only " + std::to_string(size()));
+    if (compared_ < published_.size()) {
+        const std::uint64_t longest = published_.back().size;
+        return at(size(), "is missing: " + std::to_string(longest) +
+                              " events were signed, but the ledger has only " +
+                              std::to_string(size()) + signed_restores_before(longest));
+    }
+    if (first_newer_) return at(*first_newer_, has_newer_format);
+    return check_removals_explained();
+}
+
+Verification LedgerCheck::verdict(const Result<void, Flaw>& status) const {
+    return {.head = head(),
+            .keys = chains_.key_count(),
+            .wrong = status ? wrong_sum_ : std::optional(status.error()),
+            .newest = chains_.time(),
+            .removals = removals(),
+            .erased_events = erased_events(),
+            .outdated_seals = outdated_,
+            .rotations = rotations_,
+            .losses = losses_,
+            .statements = statements_.found(),
+            .daily_sums = summaries_.found()};
 }
 
 Result<void, Flaw> LedgerCheck::check_removals_explained() const {
@@ -188,31 +264,22 @@ void LogVerifier::check_end() {
 }
 
 Verification LogVerifier::result() const {
-    return {.head = check_.head(),
-            .keys = check_.chains().key_count(),
-            .wrong = status_ ? std::nullopt : std::optional(narrowed(status_.error(), log_)),
-            .newest = check_.chains().time(),
-            .removals = check_.removals(),
-            .erased_events = check_.erased_events(),
-            .outdated_seals = check_.outdated_seals(),
-            .rotations = check_.rotations()};
+    Verification found = check_.verdict(status_);
+    if (found.wrong) found.wrong = narrowed(*found.wrong, log_);
+    return found;
 }
 
 Verification verify_log(const EventLog& log, std::vector<TreeHead> published,
                         const Progress& progress) {
     LogVerifier verifier(log, std::move(published));
-    for (std::uint64_t steps = 1; verifier.step(); ++steps)
-        if (steps % leaves_per_progress == 0 && progress) progress(verifier.size(), log.next_seq());
-    Verification found = verifier.result();
-    if (found.wrong) return found;
-    ReviewListCheck lists(verifier.reviews());
-    for (const auto cursor = log.scan(0); lists.wants_more();) {
-        const auto item = cursor->next();
-        if (!item) break;
-        lists.add(item->leaf);
-    }
-    if (const auto listed = lists.finish(); !listed) found.wrong = listed.error();
-    return found;
+    return run_verifier(verifier, log, progress);
+}
+
+Verification verify_log_and_sums(const EventLog& log, std::vector<TreeHead> published,
+                                 const Progress& progress) {
+    LogVerifier verifier(log, std::move(published));
+    verifier.recompute_sums();
+    return run_verifier(verifier, log, progress);
 }
 
 }}  // namespace keyledger::projections

@@ -8,6 +8,7 @@
 #include "ledger/log/tree_rows.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/proof/signers.hpp"
+#include "ledger/rules/lost_history.hpp"
 #include "projections/integrity/chains.hpp"
 #include "projections/integrity/erasures.hpp"
 #include "projections/integrity/feed_check.hpp"
@@ -18,6 +19,8 @@
 #include "projections/integrity/report_check.hpp"
 #include "projections/integrity/review_lists.hpp"
 #include "projections/integrity/seal_check.hpp"
+#include "projections/integrity/statement_check.hpp"
+#include "projections/integrity/summary_check.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -33,18 +36,24 @@ namespace keyledger { inline namespace projections {
 // seals; see LeanCheck.
 enum class CheckSaves : std::uint8_t { time, memory };
 
+struct Verification;
+
 // Takes in the events of a ledger, one after the other, and holds them to each other and to the
 // trees that were signed. Lives on one thread.
 class LedgerCheck {
 public:
     // `published` are trees that the ledger must extend. `log` has the events, of which a rule may
     // have removed some, and outlives it; null: all must be there, as in an export.
+    // The first of the trees is the ledger's own.
     explicit LedgerCheck(std::vector<TreeHead> published, const EventLog* log = nullptr,
                          CheckSaves saves = CheckSaves::time);
     LedgerCheck(const LedgerCheck&) = delete;
     LedgerCheck& operator=(const LedgerCheck&) = delete;
     ~LedgerCheck() = default;
 
+    // Call this before the first event to verify statements and daily sums too. Only audits do: a
+    // wrong bill must not stand in the way of a backup or a restore.
+    void recompute_sums() { recomputes_sums_ = true; }
     // If it saves memory, call this before the first event, until it returns false.
     bool prepare() { return lean_ && lean_->look_for_seals(); }
 
@@ -55,6 +64,9 @@ public:
                            std::vector<Row>& tiles);
     // After the last one: whether all that was signed is there.
     Result<void, Flaw> finish();
+    // `status` is the result of this check and of those that followed it. A wrong sum shows only
+    // here, so that a damaged event isn't reported as a false bill.
+    Verification verdict(const Result<void, Flaw>& status) const;
 
     std::uint64_t size() const { return tree_.size(); }
     TreeHead head() const { return tree_.head(); }
@@ -71,6 +83,8 @@ public:
 
 private:
     Result<void, Flaw> compare_published();
+    Result<void, std::string> check_contents(std::string_view leaf);
+    std::string signed_restores_before(std::uint64_t size) const;
     Result<void, Flaw> check_removal();
     const char* check_seal();
     Result<void, Flaw> check_removals_explained() const;
@@ -78,6 +92,15 @@ private:
     const EventLog* log_;
     std::vector<TreeHead> published_;  // by size
     std::size_t compared_ = 0;         // of those
+    TreeHead own_{};
+    // The size of the first other tree that differs. A later event may record a restore.
+    std::optional<std::uint64_t> forked_;
+    std::vector<LostHistory> losses_;
+    bool recomputes_sums_ = false;
+    StatementCheck statements_;
+    SummaryCheck summaries_;
+    std::vector<RowCounts> rows_;
+    std::optional<Flaw> wrong_sum_;  // the first
     TreeWriter tree_;
     Chains chains_;
     SealCheck seals_;
@@ -105,7 +128,13 @@ struct Verification {
     std::size_t erased_events = 0;  // that lack personal values
     std::vector<OutdatedSeal> outdated_seals{};
     std::vector<SignerChange> rotations{};
+    std::vector<LostHistory> losses{};
+    ComparedSums statements{}, daily_sums{};
 };
+
+// Names the restores and recoveries that kept fewer than `size` events, to be appended to the
+// complaint about a checkpoint of that size. Empty if there are none.
+std::string restores_before(std::span<const LostHistory> losses, std::uint64_t size);
 
 // Verifies a stored ledger in small steps. `log` outlives it.
 class LogVerifier {
@@ -113,6 +142,7 @@ public:
     LogVerifier(const EventLog& log, std::vector<TreeHead> published,
                 CheckSaves saves = CheckSaves::time);
 
+    void recompute_sums() { check_.recompute_sums(); }
     // Reads one event. Returns false when the result is known.
     bool step();
     std::uint64_t size() const { return check_.size(); }
@@ -135,5 +165,8 @@ private:
 // alone.
 Verification verify_log(const EventLog& log, std::vector<TreeHead> published,
                         const Progress& progress = {});
+// The same, and it recomputes statements and daily sums.
+Verification verify_log_and_sums(const EventLog& log, std::vector<TreeHead> published,
+                                 const Progress& progress = {});
 
 }}  // namespace keyledger::projections

@@ -3,6 +3,7 @@
 #include "ledger/log/memory_log.hpp"
 #include "ledger/rules/meter_quota.hpp"
 #include "projections/export/statement_json.hpp"
+#include "projections/integrity/verify.hpp"
 #include "projections/replay/replay.hpp"
 #include "projections/statements/statement_search.hpp"
 #include "projections/tables/index_feed.hpp"
@@ -190,6 +191,19 @@ public:
 
     RemovedRange removed() const { return tables_->retention()->removal(Details::uses); }
 
+    const EventLog& log() const { return log_; }
+
+    void verify() {
+        finish_batch();
+        extend_archive();
+        for (const Verification& found :
+             {archive_.verdict(archive_.finish()), verify_log_and_sums(log_, {})}) {
+            insist(!found.wrong, to_text(found.wrong.value_or(Flaw{})));
+            insist(found.statements.incomplete == 0, "a statement counts as incomplete");
+        }
+        insist(archive_.verdict({}).statements.unproved == 0, "an archive doesn't prove a bill");
+    }
+
     Facts facts(bool with_past) {
         finish_batch();
         Facts facts;
@@ -211,6 +225,14 @@ public:
     }
 
 private:
+    void extend_archive() {
+        archive_.recompute_sums();
+        for (std::vector<Row> tiles; archive_.size() < log_.next_seq();) {
+            const auto added = archive_.add(log_.read(archive_.size())->leaf, std::nullopt, tiles);
+            if (!added) throw std::runtime_error(to_text(added.error()));
+        }
+    }
+
     void start(Rebuild rebuild) {
         process_.reset();
         kept_ = Readings();
@@ -414,6 +436,7 @@ private:
         if (before <= removed().before || until <= removed().until) return;
         insist(commit(RemoveDetails{{.details = Details::uses, .until = until, .before = before}}),
                "a removal is ignored");
+        extend_archive();
         log_.set_details_from(before, until);
         DetailsRemover remover(log_, *tables_, [](const auto& work) {
             insist(work().has_value(), "the log refuses a removal");
@@ -440,6 +463,7 @@ private:
     }
 
     MemoryLog log_;
+    LedgerCheck archive_{std::vector<TreeHead>()};  // sees each event before it is removed
     TestClock clock_{opening - 1ms};
     SeededRandom random_{1};
     std::unique_ptr<Tables> tables_;
@@ -455,6 +479,14 @@ MeteredLedger::~MeteredLedger() = default;
 
 Facts MeteredLedger::take(const Step& step) {
     return leader_->take(step);
+}
+
+void MeteredLedger::verify() {
+    leader_->verify();
+}
+
+const EventLog& MeteredLedger::log() const {
+    return leader_->log();
 }
 
 Time MeteredLedger::removed_before() const {

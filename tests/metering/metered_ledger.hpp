@@ -2,6 +2,7 @@
 // The server's own rules on a log in memory. One thread does the work of the sequencer and of the
 // keepers of plans, books and retention.
 
+#include "ledger/log/event_log.hpp"
 #include "tests/metering/steps.hpp"
 
 #include <memory>
@@ -23,6 +24,10 @@ public:
     // Commits the batch. A statement's facts are the members of its JSON, such as "ann.0.cost" for
     // the running one, and "ann.1.lines.pro.live.overage" for the one before it.
     Facts facts(bool with_past);
+
+    // Throws unless an audit accepts the ledger, both with and without the removed events.
+    void verify();
+    const EventLog& log() const;
 
 private:
     class Leader;

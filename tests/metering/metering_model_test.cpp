@@ -69,6 +69,7 @@ Comparison compared_with(Model model, Steps steps, bool after_each_batch) {
                 std::erase_if(result.facts, [&](auto& fact) { return !model.knows(fact.first); });
             result.difference += differences(model.facts(with_past), result.facts);
         }
+        if (result.difference.empty()) ledger.verify();
     } catch (const std::exception& error) {
         result.difference = error.what();
     }

@@ -3,12 +3,14 @@
 import collections
 import dataclasses
 import random
+import sys
+import tempfile
 import time
 
 from harness.budget import SEED, budget
 from harness.cases import numbers, rfc3339, seconds_of, wait_past
 from harness.moved_clock import DAY, HOUR
-from harness.program import eventually
+from harness.program import PATIENCE, ROOT, eventually, run_command, run_program
 from limits.billing_model import Quota
 from limits.limit_cases import LimitCase
 from limits.test_billing_model import QUARTER, ZONES, random_day
@@ -83,18 +85,35 @@ class Years(ReportSteps, LimitCase):
                 self.deliver_reports()
                 self.audit()
                 if number % 4 == 1:
+                    self.verify_ledger()
                     self.let_retention_run()
                     self.rebuild()
                 elif number % 4 == 2:
                     self.crash()
                 self.audit()
             self.close_all()
+            self.assertRegex(self.verify_ledger(), r"recomputed: [\d,]+ statement")
         except AssertionError as error:
             error.add_note(f"seed {SEED}, after:\n" + "\n".join(self.story[-200:]))
             raise
         for kind in ("valid", "quota_exceeded", "late report", "late refund", "portal key"):
             self.assertGreater(self.seen[kind], 0, self.seen)
         self.assertEqual(aged.mismatches(self.root), 0)
+
+    def verify_ledger(self) -> str:
+        """Neither verifier may take an honest statement or summary for a false one."""
+        data = ("--data", self.server.data)
+        verdict = run_program("audit", "verify", *data)
+        self.assertEqual(verdict.returncode, 0, verdict)
+        with tempfile.TemporaryDirectory() as directory:
+            export = f"{directory}/export"
+            flags = ("--format", "tiles", "--allow-removed", "--to", export)
+            made = run_program("audit", "export", *data, *flags)
+            self.assertEqual(made.returncode, 0, made)
+            script = [sys.executable, ROOT / "tools/verify_export.py", export]
+            second = run_command(script, capture_output=True, timeout=60 * PATIENCE)
+            self.assertEqual(second.returncode, 0, second)
+        return verdict.stdout
 
     def take_step(self, step):
         customer = self.dice.choice(self.customers)

@@ -71,8 +71,13 @@ std::string wrong_with_signers(const Published& checkpoints, const std::vector<V
     for (const auto& [file, note] : checkpoints.notes) {
         const auto signer = check_signer(note, keys, found.rotations);
         if (!signer) return file + " " + signer.error();
-        if (auto wrong = contradiction_with_tail(log, unverified_checkpoint(note)->tree))
-            return wrong->append(", according to ").append(file);
+        const TreeHead tree = unverified_checkpoint(note)->tree;
+        auto wrong = contradiction_with_tail(log, tree);
+        if (!wrong) continue;
+        const auto signed_end = std::ranges::lower_bound(
+            found.losses, checkpoints.trees.front().size, {}, &LostHistory::seq);
+        return wrong->append(", according to ").append(file) +
+               restores_before({found.losses.begin(), signed_end}, tree.size);
     }
     return {};
 }
@@ -102,7 +107,7 @@ Look look_at(const CommandLine& line, const std::string& data, const std::vector
     });
     ProgressLine progress;
     Look look{.problem = {},
-              .found = verify_log(*ledger.log, std::move(trees), progress_on(progress))};
+              .found = verify_log_and_sums(*ledger.log, std::move(trees), progress_on(progress))};
     progress.clear();
     if (look.found.wrong) return look;
     CheckpointAge age = age_of(*ledger.log, signed_before.trees.front(), checkpoint_path(data));
@@ -179,6 +184,33 @@ std::string told_of_erasures(std::size_t events) {
     return "erased on request: personal data of " + grouped(events) + " events\n";
 }
 
+std::string recomputed_lines(const Verification& found) {
+    std::string text;
+    const auto add = [&](const char* label, std::uint64_t count, const char* thing,
+                         const char* rest) {
+        if (count == 0) return;
+        text += label + grouped(count) + thing + (count == 1 ? "" : "s") + rest + "\n";
+    };
+    const char* removed = ", whose checks were removed; only the signature vouches for the numbers";
+    add("recomputed: ", found.statements.proved, " statement", "");
+    add("recomputed: ", found.daily_sums.proved, " daily sum", "");
+    add("partly recomputed: ", found.statements.from_saved, " statement",
+        ", from the totals that the server saved before it removed checks");
+    add("not recomputed: ", found.statements.unproved, " statement", removed);
+    add("not recomputed: ", found.daily_sums.unproved, " daily sum", removed);
+    add("incomplete: ", found.statements.incomplete, " statement",
+        " left usage that was recorded in time to the next one");
+    add("incomplete: ", found.daily_sums.incomplete, " daily sum",
+        " missed checks that were recorded late");
+    return text;
+}
+
+std::string lost_history_lines(const std::vector<LostHistory>& losses) {
+    std::string text;
+    for (const LostHistory& lost : losses) text += "lost history: " + to_text(lost) + "\n";
+    return text;
+}
+
 }  // namespace
 
 std::string audit_date(Timestamp time) {
@@ -191,7 +223,8 @@ ExitCode conclude(const CommandLine& line, const Verification& found, const std:
     return show("verified: " + grouped(found.head.size) + " events, " + grouped(found.keys) +
                 " keys, root " + to_base64(view_of(found.head.root)) + "\n" +
                 told_of_removals(found.removals) + told_of_erasures(found.erased_events) +
-                outdated_seal_lines(found.outdated_seals) + more);
+                outdated_seal_lines(found.outdated_seals) + recomputed_lines(found) +
+                lost_history_lines(found.losses) + more);
 }
 
 ExitCode run_audit_verify(const CommandLine& line) {

@@ -1,0 +1,35 @@
+#include "projections/integrity/packed_amounts.hpp"
+
+#include "ledger/base/byte_reader.hpp"
+
+#include <utility>
+
+namespace keyledger { inline namespace projections {
+
+void PackedAmounts::add(const PendingAmount& one) {
+    if (one.amount == 0) return;
+    const auto when = static_cast<std::uint64_t>(one.when);
+    append_varint(bytes_, zigzag(when - std::exchange(when_, when)));
+    append_varint(bytes_, zigzag(one.seq - std::exchange(seq_, one.seq)));
+    append_varint(bytes_, one.figure);
+    append_varint(bytes_, zigzag(static_cast<std::uint64_t>(one.amount)));
+    append_varint(bytes_, one.delay);
+}
+
+std::vector<PendingAmount> PackedAmounts::take_all() {
+    const PackedAmounts taken = std::exchange(*this, {});
+    std::vector<PendingAmount> all;
+    std::uint64_t when = 0, seq = 0;
+    for (ByteReader reader(taken.bytes_); !reader.at_end();) {
+        when += unzigzag(reader.number());
+        seq += unzigzag(reader.number());
+        all.push_back({.when = static_cast<std::int64_t>(when),
+                       .figure = reader.number_u32(),
+                       .amount = reader.signed_number(),
+                       .seq = seq,
+                       .delay = reader.number()});
+    }
+    return all;
+}
+
+}}  // namespace keyledger::projections
