@@ -5,6 +5,7 @@
 #include "http/api/accounts/limit_handlers.hpp"
 #include "http/api/accounts/lost_units.hpp"
 #include "http/api/audit/access_handler.hpp"
+#include "http/api/audit/salts_handler.hpp"
 #include "http/api/audit/explanation_handler.hpp"
 #include "http/api/audit/key_proof_handler.hpp"
 #include "http/api/cluster/cluster_handlers.hpp"
@@ -341,6 +342,7 @@ constexpr Route rows[] = {
     {Method::get, "/v1/ledger/proofs/inclusion", anyone, run<&LedgerHandlers::inclusion>},
     {Method::get, "/v1/ledger/proofs/consistency", anyone, run<&LedgerHandlers::consistency>},
     {Method::get, "/v1/ledger/receipts/{}", read_events, run<&LedgerHandlers::receipt>},
+    {Method::get, "/v1/ledger/salts", read_events, run<list_salts>},
     {Method::get, "/checkpoint", anyone, run<&LedgerHandlers::witnessed_checkpoint>},
     {Method::get, "/tile/{*}", read_events.unbound().only_if(asks_for_entries),
      run<&LedgerHandlers::tile>},

@@ -151,6 +151,7 @@ bool ReportWriter::add(std::span<const MemberRef> item) {
     const bool is_json = form_ == ReportForm::json || form_ == ReportForm::ndjson;
     if (!is_json && (form_ == ReportForm::table || !has_plain_columns_))
         return add(json_object(item));
+    if (on_item) on_item(item);
     ++count_;
     if (is_json) return add_json([&] { append_members(line_, item); });
     std::vector<std::string> cells;
@@ -160,6 +161,12 @@ bool ReportWriter::add(std::span<const MemberRef> item) {
 }
 
 bool ReportWriter::add(const JsonValue& item) {
+    if (on_item) {
+        std::vector<MemberRef> members;
+        members.reserve(item.items.size());
+        for (const JsonValue& member : item.items) members.push_back({member.name, &member});
+        on_item(members);
+    }
     ++count_;
     switch (form_) {
         case ReportForm::json:

@@ -52,6 +52,9 @@ public:
     ReportForm form() const { return form_; }
     std::uint64_t count() const { return count_; }
 
+    // If set, sees each item before it is written, even the members that have no column.
+    std::function<void(std::span<const MemberRef> item)> on_item;
+
 private:
     bool write(std::string_view text);
     bool add_json(const std::function<void()>& append_item);

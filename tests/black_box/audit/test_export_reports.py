@@ -152,7 +152,7 @@ class Folders(ExportCase):
             {"TMPDIR": str(scratch)},
         )
         said = self.offline(*command, environment=environment).stdout
-        self.assertIn("inventory.json: 4 rows match; not checked: name, owner\n", said)
+        self.assertIn("inventory.json: 4 rows match\n", said)
         self.assertIn("export: signed by ", said)
         self.assertEqual(contents(self.export[1]), before)
         scratch.rmdir()
@@ -368,7 +368,7 @@ class Pruned(PrunedCase, ExportCase):
         idle = ("--unused-since", "-1ms")
         past = self.save("all", "--as-of", self.checked.document["seq"] + 100, *idle)
         source = self.source("--archive", self.archive)
-        self.assert_same_reports(everything, source)
+        self.assert_same_reports(everything, self.source("--allow-removed"))
         self.check(everything, source)
         self.check(key, source)
         self.check(past, source, *idle)

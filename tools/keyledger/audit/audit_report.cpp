@@ -8,6 +8,8 @@
 #include "tools/keyledger/audit/audit.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/offline/export_api.hpp"
+#include "tools/keyledger/offline/lacking_details.hpp"
+#include "tools/keyledger/report/folder_salts.hpp"
 #include "tools/keyledger/report/report_flags.hpp"
 #include "tools/keyledger/report/report_output.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -16,6 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <deque>
@@ -81,14 +84,27 @@ public:
     }
 
     // Written last: without it, the directory is unfinished.
-    bool write_index() {
+    bool write_index(std::vector<std::string> salts, const std::string& export_lacks) {
+        ReportOutput sums(path_ + "/SHA256SUMS");
+        if (!sums.write(sums_) || !sums.finish()) return false;
+        // Released verifiers take any other file or entry for a forgery, and limit an entry's size.
+        // So the checkpoint's entry has the salts, and is repeated if they take several pieces.
+        const auto checkpoint = std::ranges::find_if(files_.items, [](const JsonValue& entry) {
+            return text_at(entry, "file") == "checkpoint";
+        });
+        if (!export_lacks.empty()) add_member(*checkpoint, "exportLacks", json_text(export_lacks));
+        const JsonValue plain = *checkpoint;
+        for (std::size_t i = 0; i < salts.size(); ++i) {
+            add_member(i == 0 ? *checkpoint : files_.items.emplace_back(plain), "salts",
+                       json_text(std::move(salts[i])));
+        }
         JsonValue document = json_object();
         add_member(document, "report", report_head(source_, folder_index));
         add_member(document, "files", std::move(files_));
-        ReportOutput sums(path_ + "/SHA256SUMS");
         ReportOutput output(path_ + "/index.json");
-        return sums.write(sums_) && sums.finish() && output.write(indented_json(document)) &&
-               output.finish();
+        const std::string text = indented_json(document);
+        document = {};
+        return output.write(text) && output.finish();
     }
 
 private:
@@ -114,7 +130,12 @@ private:
 // Standard output, or the directory of --to.
 class ReportFiles final : public ReportSink {
 public:
-    ReportFiles(ReportForm form, std::optional<std::string> to) : form_(form), to_(std::move(to)) {}
+    ReportFiles(ReportForm form, const CommandLine& line) : form_(form), to_(line.value("to")) {
+        // Tables can't be verified, and a review's proof has all of its salts.
+        if (to_ && form != ReportForm::table && !line.has("export") &&
+            line.arguments.front() != "review")
+            collector_.emplace();
+    }
 
     Called<ReportWriter*> open(const ReportKind& kind) override {
         if (to_ && going_.empty() && ::mkdir(to_->c_str(), 0700) != 0) {
@@ -122,7 +143,19 @@ public:
             return call_failure("--to: " + *to_ + ": " + std::strerror(errno),
                                 exists ? FailureKind::conflict : FailureKind::error);
         }
-        return going_.emplace_back(kind, form_, to_).writer.get();
+        ReportWriter* const writer = going_.emplace_back(kind, form_, to_).writer.get();
+        if (collector_) collector_->watch(*writer, kind);
+        return writer;
+    }
+
+    Called<> fetch_salts(ApiCalls& api, ProgressView& progress) {
+        if (!collector_) return {};
+        salts_ = TRY(collector_->fetch(api, progress));
+        if (salts_.empty())
+            say_left_out(
+                "the server is too old to give salts, so nobody can verify the "
+                "folder's names and addresses");
+        return {};
     }
 
     ProofFile* open_proof() override {
@@ -140,7 +173,7 @@ public:
         return failure;
     }
 
-    bool finish(const ReportSource& source) {
+    bool finish(const ReportSource& source, const std::string& export_lacks) {
         for (Going& going : going_) {
             if (!going.writer->end() || !going.output->finish()) return false;
         }
@@ -154,12 +187,14 @@ public:
         return directory.add_file("checkpoint", "Signed checkpoint of the ledger", source.note) &&
                directory.add_file("key", "Verifier keys of the ledger", keys) &&
                (!proof_ || directory.add_written("proof.json", proof_title, *proof_)) &&
-               directory.write_index();
+               directory.write_index(std::move(salts_), export_lacks);
     }
 
 private:
     ReportForm form_;
     std::optional<std::string> to_;
+    std::optional<SaltCollector> collector_;
+    std::vector<std::string> salts_;
     std::deque<Going> going_;
     std::unique_ptr<ReportOutput> proof_;
 };
@@ -186,7 +221,7 @@ Result<ReportCaller, Failure> replay_for_report(ExportApi& api, const CommandLin
 
 // `connect` gives the caller, and `fail` reports a CallFailure.
 ExitCode write_reports(const CommandLine& line, ApiCalls& api, const auto& connect,
-                       const auto& fail) {
+                       const auto& fail, const ExportApi* replayed = nullptr) {
     ReportOptions options = read_report_flags(line);
     options.name = line.arguments.front();
     if (line.arguments.size() == 2) options.subject = line.arguments.back();
@@ -195,13 +230,17 @@ ExitCode write_reports(const CommandLine& line, ApiCalls& api, const auto& conne
     const Called<ReportForm> form = read_report_form(line);
     if (!form) return fail(form.error());
     const ReportCaller caller = TRY(connect());
-    ReportFiles files(*form, line.value("to"));
+    ReportFiles files(*form, line);
     ProgressLine progress;
     const Called<WrittenReports> written = run_report(api, options, caller, files, progress);
     progress.clear();
     if (!written) return fail(files.left_incomplete(written.error()));
+    const Called<> salted = files.fetch_salts(api, progress);
+    progress.clear();
+    if (!salted) return fail(files.left_incomplete(salted.error()));
     const ExitCode code = written->finding ? fail(*written->finding) : ExitCode::success;
-    return files.finish(written->source) ? code : ExitCode::error;
+    const std::string export_lacks = replayed ? lacking_details(replayed->tables()) : "";
+    return files.finish(written->source, export_lacks) ? code : ExitCode::error;
 }
 
 ExitCode report_from_server(Api& api) {
@@ -221,7 +260,7 @@ ExitCode report_from_export(const CommandLine& line) {
         for (const std::string& what : failure.lines) say(line, what, ExitCode::error);
         return exit_code_of(failure.kind);
     };
-    return write_reports(line, api, connect, fail);
+    return write_reports(line, api, connect, fail, &api);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/offline/export_api.hpp"
 #include "tools/keyledger/offline/folder_proof.hpp"
+#include "tools/keyledger/offline/lacking_details.hpp"
 #include "tools/keyledger/offline/report_comparison.hpp"
 #include "tools/keyledger/report/report_flags.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
@@ -24,6 +25,8 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::size_t listed_files_max = 10'000;
+// Every server that can write this format also gives salts.
+constexpr std::uint32_t first_format_with_salts = 6;
 
 // Null unless it is the name of a report's file.
 const ReportKind* report_in_file(const std::filesystem::path& file) {
@@ -45,7 +48,7 @@ std::string sha256_of_file(const std::string& path) {
 class FolderCheck final : ReportSink {
 public:
     explicit FolderCheck(const CommandLine& line)
-        : line_(line), folder_{.path = line.arguments.front()} {}
+        : line_(line), folder_{.path = line.arguments.front(), .is_strict = line.has("strict")} {}
 
     Result<void, Failure> run() {
         TRY(list_files());
@@ -60,11 +63,12 @@ public:
             signer_lines(checkpoint_signers(from.note, from.keys), from.keys);
         for (const auto& text : filled_lines(signers)) findings_.note("export", std::string(text));
         check_keys(view.keys, from);
-        TRY(api_.replay(from, std::move(view)));
+        TRY(replay_as_author_saw(from, std::move(view)));
         folder_.replayed = &api_;
         folder_.whole_export =
             &whole_export_.emplace(from.directory, from.found.head.size, from.found.head.size);
         TRY(settle_moment());
+        settle_salts();
         ProgressLine progress;
         const auto written = run_report(api_, options_, api_.caller(), *this, progress);
         progress.clear();
@@ -108,11 +112,16 @@ private:
         if (error) return Failure{folder_.path + ": " + error.message(), ExitCode::not_found};
         if (!expect("index.json")) return {};
         SavedReport index(path_of("index.json"));
-        for (std::size_t count = 1; const auto entry = index.next_row(); ++count) {
+        for (std::size_t count = 1; auto entry = index.next_row(); ++count) {
             if (count > listed_files_max) {
                 return Failure{
                     "index.json lists more than " + std::to_string(listed_files_max) + " files",
                     ExitCode::integrity};
+            }
+            if (const auto piece = entry->extract("salts")) {
+                if (!salts_) salts_.emplace();
+                if (!salts_->add(piece.mapped()))
+                    findings_.differs("index.json", "has malformed salts");
             }
             listed_[cell_at(*entry, "file")] = *entry;
         }
@@ -140,9 +149,50 @@ private:
         options_ = read_report_flags(line_);
         options_.name = reports_.size() == 1 ? reports_.begin()->first->name : "all";
         options_.allows_several = true;
+        const std::string program = cell_at(folder_.head, "program");
         folder_.is_of_other_version =
-            cell_at(folder_.head, "program") != std::string("keyledger ") + program_version();
+            program != report_program() && program != std::string("keyledger ") + program_version();
+        folder_.names_periods = program.find("(reports ") != program.npos;
+        folder_.is_from_export = cell_at(folder_.head, "server").starts_with("an export");
         return {};
+    }
+
+    // A server answers without what retention has removed, and so did version 0.4.0 from an export.
+    Result<void, Failure> replay_as_author_saw(const VerifiedExport& from, ExportView view) {
+        const bool used_all = folder_.is_from_export && folder_.names_periods;
+        const std::string lacked =
+            listed_.contains("checkpoint") ? cell_at(listed_.at("checkpoint"), "exportLacks") : "";
+        const bool is_partial = std::ranges::any_of(
+            from.found.removals, [](const auto& removal) { return removal.events > 0; });
+        view.hides_removed_details = !used_all || (!lacked.empty() && !is_partial);
+        TRY(api_.replay(from, std::move(view)));
+        if (!used_all || lacking_details(api_.tables()) == lacked) return {};
+        return Failure{
+            "the reports are from an export that lacks other details than this one: "
+            "verify them with the export that they were made from"};
+    }
+
+    // A forger would remove the salts, and then claim an author that has none.
+    void settle_salts() {
+        const bool is_after_salts = api_.tables().known_format() >= first_format_with_salts;
+        if (options_.name == "review") return;  // all of its values are in its proof
+        if (salts_) {
+            salts_->sort();
+            folder_.personal =
+                &personal_.emplace(*salts_, api_, *whole_export_, options_.settled->seq);
+        } else if (folder_.is_from_export && !folder_.names_periods && is_after_salts) {
+            findings_.differs(folder_.path, "changed head: its program can't read this export");
+        } else if (folder_.is_from_export) {
+            folder_.doubt(
+                "index.json",
+                "says that the reports are from an export, so they show no personal values");
+        } else if (folder_.names_periods && is_after_salts) {
+            findings_.differs("index.json", "its salts were removed");
+        } else {
+            folder_.doubt("index.json",
+                          "has no salts, so names and addresses may have been changed. "
+                          "Only version 0.4.0 and older ones leave them out");
+        }
     }
 
     Result<ExportView, Failure> read_checkpoints() {
@@ -298,6 +348,8 @@ private:
     ReportOptions options_;
     ExportApi api_;
     std::optional<ExportLog> whole_export_;
+    std::optional<FolderSalts> salts_;
+    std::optional<PersonalCheck> personal_;
     std::map<std::string, ReportComparison> comparisons_;
     ReportWriter discarded_{ReportForm::ndjson, {}, 0, [](std::string_view) { return true; }};
 };

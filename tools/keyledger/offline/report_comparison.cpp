@@ -1,5 +1,6 @@
 #include "tools/keyledger/offline/report_comparison.hpp"
 
+#include "http/reports/unknown_text.hpp"
 #include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/log/tree_rows.hpp"
@@ -17,7 +18,7 @@ namespace {
 constexpr std::uint64_t added_rows_max = 10'000;
 
 std::string row_identity(const ReportCells& row) {
-    if (const std::string id = cell_at(row, "id"); id.starts_with("key_")) return "id " + id;
+    if (const std::string id = cell_at(row, "id"); !id.empty()) return "id " + id;
     std::vector<std::string> parts;
     for (const char* name : {"seq", "keyId", "scope", "check"}) {
         if (const std::string value = cell_at(row, name); !value.empty())
@@ -88,6 +89,13 @@ void FolderFindings::note(const std::string& file, const std::string& what) {
     is_printed = is_printed && print_all(escape_controls(file + ": " + what) + "\n");
 }
 
+void ComparedFolder::doubt(const std::string& file, const std::string& what) {
+    if (is_strict)
+        findings.differs(file, what);
+    else
+        findings.note("warning", file + " " + what);
+}
+
 ReportComparison::ReportComparison(ComparedFolder& folder, const std::string& file,
                                    const ReportKind& kind)
     : folder_(folder),
@@ -96,12 +104,19 @@ ReportComparison::ReportComparison(ComparedFolder& folder, const std::string& fi
       saved_(folder.path + "/" + file),
       recomputed_(file.ends_with(".csv")),
       writer_(file.ends_with(".csv") ? ReportForm::csv : ReportForm::ndjson, kind.columns, 0,
-              [this](std::string_view text) { return take_recomputed(text); }) {}
+              [this](std::string_view text) { return take_recomputed(text); }) {
+    if (!folder.personal) return;
+    writer_.on_item = [this](std::span<const MemberRef> item) {
+        each_personal_cell(item, [this](const PersonalCell& cell, const std::string&) {
+            personal_.push_back(cell);
+        });
+    };
+}
 
 bool ReportComparison::take_recomputed(std::string_view text) {
     for (recomputed_.add(text); !recomputed_.rows.empty(); recomputed_.rows.pop_front()) {
-        match({writer_.count(), std::move(recomputed_.rows.front())}, only_recomputed_,
-              only_saved_);
+        match({writer_.count(), std::move(recomputed_.rows.front()), std::exchange(personal_, {})},
+              only_recomputed_, only_saved_);
         take_saved();
     }
     return recomputed_.problem.empty();
@@ -120,8 +135,8 @@ void ReportComparison::match(Row row, Rows& own, Rows& others) {
     std::string identity = row_identity(row.cells);
     for (auto [other, end] = others.equal_range(identity); other != end; ++other) {
         const ReportCells& saved = &own == &only_saved_ ? row.cells : other->second.cells;
-        const ReportCells& right = &own == &only_saved_ ? other->second.cells : row.cells;
-        if (differences(saved, right).empty() || is_excused_check(saved, right)) {
+        const Row& right = &own == &only_saved_ ? other->second : row;
+        if (differences(saved, right).empty() || is_excused_check(saved, right.cells)) {
             others.erase(other);
             return;
         }
@@ -129,7 +144,7 @@ void ReportComparison::match(Row row, Rows& own, Rows& others) {
     own.emplace(std::move(identity), std::move(row));
 }
 
-// An export lacks personal values, but its commitments show where there were any.
+// Without salts, an export's commitments only show where there were personal values.
 bool ReportComparison::may_have_value(const ReportCells& row, const std::string& name) const {
     if (report_ == Report::review) return false;  // all of its values are in its proof
     if (name == "actor.identity.name" && row.contains("actor.identity.id"))
@@ -151,8 +166,54 @@ bool ReportComparison::may_have_value(const ReportCells& row, const std::string&
     return was_given(name == "reason" ? envelope.reason : envelope.actor.address);
 }
 
-std::string ReportComparison::differences(const ReportCells& saved, const ReportCells& right) {
+// `access` shows an administrator as of the end of the row's period, and other keys as of the end
+// of the report's.
+std::optional<Timestamp> ReportComparison::time_of_names(const ReportCells& row) const {
+    if (report_ != Report::access) return {};
+    if (cell_at(row, "workspace") == system_slug) return parse_rfc3339(cell_at(row, "to"));
+    const auto as_of = parse_rfc3339(cell_at(recomputed_.head, "asOf.time"));
+    const auto until = parse_rfc3339(cell_at(recomputed_.head, "filters.until"));
+    return until ? std::min(until, as_of) : as_of;
+}
+
+// For a personal cell that the export leaves empty. Returns nothing if the saved value may stand.
+std::string ReportComparison::personal_difference(const Row& right, const std::string& name,
+                                                  const std::string& saved) {
+    const auto but = [&](const char* what) { return name + " is " + shown_cell(saved) + what; };
+    const auto cell =
+        std::ranges::find(right.personal, std::string_view(name), &PersonalCell::cell);
+    if (cell == right.personal.end()) {
+        const bool is_provable = folder_.personal && (report_ != Report::key_history ||
+                                                      cell_at(right.cells, "proved") == "true");
+        if (!saved.empty() &&
+            (is_provable || folder_.is_from_export || !may_have_value(right.cells, name)))
+            return but(", expected empty");
+        if (!is_provable) unchecked_.insert(name);
+        return {};
+    }
+    switch (folder_.personal->check(*cell, saved, time_of_names(right.cells))) {
+        case PersonalVerdict::confirmed:
+            break;
+        case PersonalVerdict::deleted_meanwhile:
+            if (folder_.is_strict) return but(", but it was deleted before its salt was read");
+            unchecked_.insert(name + " where it was deleted soon after the report");
+            break;
+        case PersonalVerdict::never_given:
+            return but(", expected empty");
+        case PersonalVerdict::unsalted:
+            return but(", but index.json has no salt that confirms it");
+        case PersonalVerdict::wrong:
+            return but(", but the ledger has another value");
+    }
+    return {};
+}
+
+std::string ReportComparison::differences(const ReportCells& saved, const Row& recomputed) {
+    const ReportCells& right = recomputed.cells;
     std::vector<std::string> found;
+    const auto add = [&](std::string what) {
+        if (!what.empty()) found.push_back(std::move(what));
+    };
     std::size_t shared = 0;
     for (const auto& [name, value] : saved) {
         const auto other = right.find(name);
@@ -162,9 +223,9 @@ std::string ReportComparison::differences(const ReportCells& saved, const Report
         }
         ++shared;
         const bool lists_personal = name == "notProved" || name == "erased";
-        const bool is_hidden = other->second.empty() && is_personal_cell(name) &&
-                               (value.empty() || may_have_value(right, name));
-        if (lists_personal ? value != other->second : is_hidden)
+        if (other->second.empty() && is_personal_cell(name))
+            add(personal_difference(recomputed, name, value));
+        else if (lists_personal && value != other->second)
             unchecked_.insert(name);
         else if (!is_same_cell(value, other->second))
             found.push_back(name + " is " + shown_cell(value) + ", expected " +
@@ -172,7 +233,9 @@ std::string ReportComparison::differences(const ReportCells& saved, const Report
     }
     for (const auto& [name, value] : right) {
         if (shared == right.size() || saved.contains(name)) continue;
-        if (folder_.is_of_other_version && (value.empty() || is_recent_cell(name)))
+        if (folder_.personal && value.empty() && is_personal_cell(name))
+            add(personal_difference(recomputed, name, ""));
+        else if (folder_.is_of_other_version && (value.empty() || is_recent_cell(name)))
             absent_.insert(name);
         else if (!value.empty())
             found.push_back(name + " is missing, expected " + shown_cell(value));
@@ -211,10 +274,24 @@ bool ReportComparison::is_excused_check(const ReportCells& saved, const ReportCe
     const bool lacks_witness = check == "cosignature" &&
                                cell_at(right, "result") == "not checked" &&
                                cell_at(right, "detail").starts_with(stated + ":");
-    const bool is_reworded = folder_.is_of_other_version && result == cell_at(right, "result");
+    const bool is_reworded =
+        (folder_.is_of_other_version || (!folder_.names_periods && check == "consistency")) &&
+        result == cell_at(right, "result");
     if (!lacks_witness && !is_reworded && result != "not checked") return false;
     unchecked_.insert("the row `" + check + "`");
     return true;
+}
+
+// A title ends with the unknown periods. Another version may word its beginning differently.
+void ReportComparison::settle_title(const std::string& saved, std::string& right) {
+    const std::size_t mark = std::min(right.find(unknown_mark), right.size());
+    const std::string periods = right.substr(mark);
+    right = folder_.is_of_other_version ? saved.substr(0, saved.find(unknown_mark))
+                                        : right.substr(0, mark);
+    if (folder_.names_periods || saved.find(unknown_mark) != saved.npos)
+        right += periods;
+    else if (!periods.empty())
+        folder_.doubt(file_, "does not say that it may be incomplete" + periods);
 }
 
 void ReportComparison::compare_head() {
@@ -222,13 +299,13 @@ void ReportComparison::compare_head() {
     // No ledger knows these, but all files must agree on them.
     for (const char* name : {"server", "askedBy", "askedAt", "program"})
         if (right.contains(name)) right[name] = cell_at(folder_.head, name);
-    if (folder_.is_of_other_version) right["title"] = saved["title"];
+    settle_title(saved["title"], right["title"]);
     // Version 0.4.0 says this even if the ledger took format 5 before its first request.
     const std::string caution = "requests before " + cell_at(right, "recordedSince") +
                                 " are unknown: a ledger records requests only from format 5 on";
     if (report_ == Report::requests && cell_at(saved, "remark") == caution)
         right.try_emplace("remark", caution);
-    std::string found = differences(saved, right);
+    std::string found = differences(saved, {0, right});
     if (found.find("filters.") != found.npos) found += "; if you asked for a filter, add its flag";
     if (!found.empty()) folder_.findings.differs(file_, "changed head: " + found);
 }
@@ -244,14 +321,15 @@ void ReportComparison::finish() {
     }
     const ReportParser& parsed = saved_.parsed();
     if (!parsed.problem.empty()) return findings.differs(file_, parsed.problem);
+    for (const std::string& note : parsed.notes) findings.note(file_, note);
     for (const std::string& name : absent_)
         if (present_.contains(name)) findings.differs(file_, name + " is missing in some rows");
     compare_head();
     for (const auto& [identity, row] : only_saved_) {
         const std::string name = "row " + std::to_string(row.number) + " (" + identity + ")";
         if (const auto right = only_recomputed_.extract(identity))
-            findings.differs(
-                file_, "changed " + name + ": " + differences(row.cells, right.mapped().cells));
+            findings.differs(file_,
+                             "changed " + name + ": " + differences(row.cells, right.mapped()));
         else
             findings.differs(file_, "added " + name);
     }

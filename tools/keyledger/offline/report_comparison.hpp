@@ -6,6 +6,7 @@
 #include "http/reports/report_writer.hpp"
 #include "ledger/log/event_log.hpp"
 #include "tools/keyledger/offline/export_api.hpp"
+#include "tools/keyledger/offline/personal_check.hpp"
 #include "tools/keyledger/offline/saved_report.hpp"
 
 #include <set>
@@ -26,9 +27,16 @@ struct ComparedFolder {
     std::string path{};
     ReportCells head{};
     bool is_of_other_version = false;  // which may have fewer reports and columns
+    bool names_periods = true;         // as programs after 0.4.0 do
+    bool is_from_export = false;
+    bool is_strict = false;
+    PersonalCheck* personal = nullptr;  // null if the folder has no salts
     const EventLog* whole_export = nullptr;
     const ExportApi* replayed = nullptr;
     FolderFindings findings{};
+
+    // For what an honest folder may lack, but a forger would also remove.
+    void doubt(const std::string& file, const std::string& what);
 };
 
 class ReportComparison {
@@ -45,13 +53,18 @@ private:
     struct Row {
         std::uint64_t number;
         ReportCells cells;
+        std::vector<PersonalCell> personal{};  // of a recomputed row
     };
     using Rows = std::multimap<std::string, Row>;  // by what identifies them
 
     bool take_recomputed(std::string_view text);
     bool take_saved();
     void match(Row row, Rows& own, Rows& others);
-    std::string differences(const ReportCells& saved, const ReportCells& right);
+    std::string differences(const ReportCells& saved, const Row& recomputed);
+    std::string personal_difference(const Row& right, const std::string& name,
+                                    const std::string& saved);
+    std::optional<Timestamp> time_of_names(const ReportCells& row) const;
+    void settle_title(const std::string& saved, std::string& right);
     bool may_have_value(const ReportCells& row, const std::string& name) const;
     bool is_excused_check(const ReportCells& saved, const ReportCells& right);
     std::string without_true_trees(std::string detail) const;
@@ -62,6 +75,7 @@ private:
     SavedReport saved_;
     ReportParser recomputed_;
     ReportWriter writer_;
+    std::vector<PersonalCell> personal_;  // of the row that is being written
     std::uint64_t saved_count_ = 0;
     Rows only_saved_, only_recomputed_;
     std::set<std::string> unchecked_, absent_, present_;  // names of cells

@@ -2,6 +2,7 @@
 
 #include "http/import/import_cells.hpp"
 #include "http/reports/audit_bundle.hpp"
+#include "http/reports/report_kinds.hpp"
 #include "http/text/csv.hpp"
 #include "http/text/json_view.hpp"
 #include "tools/keyledger/input/json_size.hpp"
@@ -15,6 +16,17 @@ namespace {
 // A short text can expand to many cells with long names, so their memory has its own limit.
 constexpr std::size_t held_cell_bytes_max = std::size_t{128} * 1024 * 1024;
 constexpr std::size_t cell_overhead_bytes = 100;
+constexpr std::size_t saved_notes_max = 100, noted_text_bytes_max = 200;
+
+// The same for "lastUsedAt", "Last Used At" and "LAST_USED_AT".
+std::string header_letters(std::string_view header) {
+    std::string letters;
+    for (const char next : header) {
+        if (next == ' ' || next == '_' || next == '-' || next == '.') continue;
+        letters += next >= 'A' && next <= 'Z' ? static_cast<char>(next - 'A' + 'a') : next;
+    }
+    return letters;
+}
 
 std::string too_many_values_text() {
     return "has more than " + std::to_string(saved_row_values_max) + " values";
@@ -51,6 +63,8 @@ void ReportParser::add(std::string_view text) {
 void ReportParser::finish() {
     add("\n");
     if (!text_.empty()) fail("is cut off");
+    if (is_csv_ && head.empty() && problem.empty())
+        problem = "lacks the report's first line, `# name` and its value";
 }
 
 bool ReportParser::is_overfull() const {
@@ -142,30 +156,97 @@ void ReportParser::take_record() {
     if (record.size() > saved_row_values_max &&
         std::cmp_greater(std::ranges::count_if(record, separates), saved_row_values_max))
         return fail(too_many_values_text());
-    if (separator_ == 0) separator_ = separator_of(record);
+    if (head.empty()) separator_ = separator_of(record);
     std::vector<std::string> cells = cells_of(record, separator_);
-    std::vector<std::string> filled = cells;
-    std::erase(filled, "");
-    if (filled.size() == 2 && !filled[0].starts_with("# ")) std::swap(filled[0], filled[1]);
-    if (!filled.empty() && filled.size() <= 2 && filled.front().starts_with("# ")) {
-        filled.resize(2);
-        if (filled.front() != "# count" || count)
-            return set(head, filled.front().substr(2), filled.back());
-        count = filled.back();
-    } else if (head.empty()) {
-        fail("is not the report's first line, `# name` and its value");
-    } else if (columns_.empty()) {
-        columns_ = std::move(cells);
-    } else {
-        cells.resize(std::max(cells.size(), columns_.size()));
-        ReportCells& row = rows.emplace_back();
-        for (std::size_t i = 0; i < cells.size(); ++i) {
-            if (i < columns_.size() && !columns_[i].empty())
-                set(row, columns_[i], cells[i]);
-            else if (!cells[i].empty())
-                set(row, "column " + std::to_string(i + 1), cells[i]);
+    if (head.empty() && take_first_record(cells)) return;
+    cells.resize(std::max({cells.size(), columns_.size(), mark_column_ + 1, value_column_ + 1}));
+    const auto filled = std::ssize(cells) - std::ranges::count(cells, std::string());
+    // A record of the head, or the count, may have moved without the first one.
+    const auto mark =
+        std::ranges::find_if(cells, [](const auto& one) { return one.starts_with("# "); });
+    if (filled <= 2 && mark != cells.end() && !cells[mark_column_].starts_with("# ")) {
+        std::swap(*mark, cells[mark_column_]);
+        for (std::size_t i = 0; i < cells.size(); ++i)
+            if (i != mark_column_ && cells[value_column_].empty())
+                cells[i].swap(cells[value_column_]);
+    }
+    if (!head.empty() && cells[mark_column_].starts_with("# "))
+        take_head_record(std::move(cells));
+    else if (head.empty() || (columns_.empty() && filled == 1))
+        note("the title in line " + std::to_string(line_) + " is not checked",
+             record.substr(0, record.find_last_not_of(separator_) + 1));
+    else if (columns_.empty())
+        take_columns(cells);
+    else
+        take_row(cells);
+}
+
+void ReportParser::note(const std::string& what, const std::string& text) {
+    const bool is_shown = !text.empty() && text.size() <= noted_text_bytes_max;
+    notes.insert(is_shown ? what + ": " + text : what);
+    if (notes.size() > saved_notes_max)
+        fail("exceeds the limit of " + std::to_string(saved_notes_max) +
+             " added titles and columns");
+}
+
+// It shows where the head's two columns are, which may have been moved.
+bool ReportParser::take_first_record(const std::vector<std::string>& cells) {
+    const auto mark = std::ranges::find(cells, std::string("#name"), header_letters);
+    if (mark == cells.end()) return false;
+    for (const ReportKind& kind : report_kinds()) {
+        const auto name = std::ranges::find(cells, header_letters(kind.name), header_letters);
+        if (name == cells.end()) continue;
+        mark_column_ = static_cast<std::size_t>(mark - cells.begin());
+        value_column_ = static_cast<std::size_t>(name - cells.begin());
+        std::vector<std::string> spelled = cells;
+        spelled[mark_column_] = "# name";
+        spelled[value_column_] = kind.name;
+        if (spelled != cells) note("headers are spelled differently");
+        take_head_record(std::move(spelled));
+        return true;
+    }
+    return false;
+}
+
+void ReportParser::take_head_record(std::vector<std::string> cells) {
+    const std::string name = std::exchange(cells[mark_column_], {}).substr(2);
+    const std::string value = std::exchange(cells[value_column_], {});
+    if (name == "count" && !count)
+        count = value;
+    else
+        set(head, name, value);
+    if (std::ranges::count(cells, std::string()) != std::ssize(cells))
+        note("cells beside the head or the count are not checked");
+}
+
+void ReportParser::take_columns(const std::vector<std::string>& cells) {
+    const ReportKind* const kind = find_report(cell_at(head, "name"));
+    if (!kind) return fail("follows no report's name");
+    for (std::size_t i = 0; i < cells.size() && problem.empty(); ++i) {
+        const auto known =
+            std::ranges::find(kind->columns, header_letters(cells[i]),
+                              [](const Column& column) { return header_letters(column.member); });
+        const bool is_known = known != kind->columns.end();
+        if (is_known && known->member != cells[i]) note("headers are spelled differently");
+        if (!is_known && !cells[i].empty())
+            note("the added column " + std::to_string(i + 1) + " is not checked", cells[i]);
+        is_named_.push_back(!cells[i].empty());
+        columns_.emplace_back(is_known ? known->member : "");
+    }
+}
+
+void ReportParser::take_row(const std::vector<std::string>& cells) {
+    ReportCells& row = rows.emplace_back();
+    bool has_value = false;
+    for (std::size_t i = 0; i < cells.size() && problem.empty(); ++i) {
+        if (i < columns_.size() && !columns_[i].empty()) {
+            set(row, columns_[i], cells[i]);
+            has_value = has_value || !cells[i].empty();
+        } else if (!cells[i].empty() && (i >= columns_.size() || !is_named_[i])) {
+            note("the added column " + std::to_string(i + 1) + " is not checked");
         }
     }
+    if (!has_value) rows.pop_back();
 }
 
 SavedReport::SavedReport(const std::string& path) : file_(path), parser_(path.ends_with(".csv")) {}

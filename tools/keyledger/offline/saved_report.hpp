@@ -8,6 +8,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,7 +33,8 @@ public:
     ReportCells head;
     std::deque<ReportCells> rows;  // that the caller hasn't taken yet
     std::optional<std::string> count;
-    std::string problem;  // the first; it ends the parsing
+    std::string problem;          // the first; it ends the parsing
+    std::set<std::string> notes;  // on what a reader has added to a table, or respelled
 
 private:
     void fail(const std::string& what);
@@ -42,6 +44,11 @@ private:
     void take_object(std::size_t begin);
     void add_csv(char next);
     void take_record();
+    bool take_first_record(const std::vector<std::string>& cells);
+    void take_head_record(std::vector<std::string> cells);
+    void take_columns(const std::vector<std::string>& cells);
+    void take_row(const std::vector<std::string>& cells);
+    void note(const std::string& what, const std::string& text = {});
 
     bool is_csv_;
     std::string text_;  // of the unfinished record or document
@@ -51,7 +58,9 @@ private:
     std::size_t items_begin_ = 0;  // in text_, while the list of rows is open
     std::size_t head_bytes_ = 0, row_bytes_ = 0;
     char separator_ = 0;
-    std::vector<std::string> columns_;
+    std::size_t mark_column_ = 0, value_column_ = 1;  // of records such as `# name,inventory`
+    std::vector<std::string> columns_;                // with an empty name for one that was added
+    std::vector<bool> is_named_;                      // whether each has a header in the file
 };
 
 class SavedReport {
