@@ -123,6 +123,8 @@ Result<void, std::string> SummaryCheck::add(const Event& event) {
     if (!summary) return {};
     if (summary->first == 0) {
         begun_ = today_;
+        if (summed_day(event.envelope.time - std::chrono::minutes(1)) < today_)
+            skippable_days_.insert(today_ - 1);
         for (const RecentRow& row : std::exchange(before_today_, {}))
             add_row(row, summed_day(row.recorded), daily_excused);
     }
@@ -166,7 +168,8 @@ Result<void, std::string> SummaryCheck::end_summary(std::int64_t end_day) {
             const auto excuse = std::ranges::lower_bound(sums, wanted, {}, daily_order);
             const bool is_excused = excuse != sums.end() && daily_order(*excuse) == wanted &&
                                     excuse->amount >= rest.amount;
-            if (!is_excused && rest.when >= kept_from_) return wrong_daily_sum(id, rest);
+            if (!is_excused && rest.when >= kept_from_ && !skippable_days_.contains(rest.when))
+                return wrong_daily_sum(id, rest);
             if (std::exchange(lacking_day, rest.when) != rest.when) ++found_.incomplete;
         }
     }
