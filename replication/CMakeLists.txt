@@ -108,6 +108,7 @@ add_library(replication STATIC
     sequencer/read_batcher.cpp
     cluster/round_trips.cpp
     cluster/stale_reason.cpp
+    cluster/pending_losses.cpp
     cluster/stopped_node.cpp
     disk/ledger_disk.cpp
     edges/edge_lease.cpp

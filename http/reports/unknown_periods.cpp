@@ -118,8 +118,8 @@ std::set<std::string> UnknownPeriods::running_edges() const {
 
 bool UnknownPeriods::follows_loss(std::uint64_t seq) const {
     return std::ranges::any_of(periods_, [&](const UnknownPeriod& period) {
-        return period.kept && period.seq < seq &&
-               starts_.upper_bound(period.seq.value_or(0)) == starts_.upper_bound(seq);
+        return period.kept && *period.kept <= seq &&
+               starts_.lower_bound(*period.kept) == starts_.upper_bound(seq);
     });
 }
 
@@ -128,7 +128,7 @@ void UnknownPeriods::finish(Timestamp now, const std::optional<std::string>& wor
     for (UnknownPeriod& period : periods_) {
         if (!period.kept) continue;
         // The old server may have gone on until the restored one took over.
-        const auto start = starts_.upper_bound(period.seq.value_or(0));
+        const auto start = starts_.lower_bound(*period.kept);
         period.until =
             start == starts_.end() ? Timestamp::max() : std::max(period.until, start->second);
         losses.push_back(period);

@@ -14,7 +14,7 @@ constexpr std::size_t edge_reports_read_max = 10'000;
 
 // What older programs wrote during a restore or recovery, before the new signing key.
 constexpr std::array<std::string_view, 6> written_by_old_restores{
-    "NodeAdded", "NodeRemoved", "UsageGap", "DetailsRemoved", "ValuesErased", "WebhookRemoved"};
+    "NodeAdded", "NodeRemoved", "UsageGap", "DetailsRemoved", "ValuesErased", "WebhookSet"};
 
 class UnknownReader {
 public:
@@ -81,7 +81,7 @@ private:
     }
 
     // Version 0.4.0 and older left only this trace: a key of another origin, or the same key again
-    // after the last checkpoint was lost.
+    // after the last checkpoint was lost. So does a restored ledger that was never started.
     Called<> read_unrecorded_loss(const JsonValue& rotation) {
         if (text_at(rotation, "requestId") == nothing_lost_request_id) return {};
         const std::string before = cell_text(member_at(rotation, "data.before")),
@@ -95,7 +95,7 @@ private:
             .until = time_at(rotation, "time").value_or(Timestamp::max()),
             .seq = seq,
             .detail = "event " + std::to_string(seq) +
-                      " shows a restore or recovery by an older version"};
+                      " shows a restore or recovery that has no record of its own"};
         std::uint64_t kept = seq;
         for (; kept > 0; --kept) {
             HttpCall call = api_.get_call("/v1/ledger/entries/" + std::to_string(kept - 1));

@@ -1,6 +1,5 @@
 #include "replication/cluster/stopped_node.hpp"
 
-#include "ledger/log/tree_rows.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_tail.hpp"
 
@@ -86,39 +85,28 @@ Result<void, LogFault> take_whole_raft_log(EventLog& log, Tables& tables) {
     return {};
 }
 
-Result<void, LogFault> record_lost_history(EventLog& log, Tables& tables, const Clock& clock,
-                                           Random& random, const LostHistory& lost) {
-    if (!TreeWriter::open(log)) return LogFault{"the stored tree does not match the events"};
-    if (cluster_id(log)) {
-        auto node = TRY(StoppedNode::open(log, tables, clock, random));
-        const auto written = node->commit_loss(lost);
-        if (written) return {};
-        return LogFault{reason_of(written.error(), "the ledger refused to record its loss")};
-    }
-    // Founding a cluster would put the removals of the former nodes before the record.
-    AppliedSignal signal(tables);
-    Applier applier(log, tables, signal);
-    BatchBuilder builder(log, tables, clock, random);
-    builder.clear();
-    builder.add_loss(lost);
-    TRY(log.append(builder.batch()));
-    applier.show(builder.events());
-    return forget_cluster(log);  // syncs, and notes that no server could have signed the record
-}
-
 StoppedNode::StoppedNode(EventLog& log, Tables& tables, const Clock& clock, Random& random)
     : signal_(tables), applier_(log, tables, signal_), builder_(log, tables, clock, random) {}
 
-Result<std::unique_ptr<StoppedNode>, LogFault> StoppedNode::open(EventLog& log, Tables& tables,
-                                                                 const Clock& clock,
-                                                                 Random& random) {
+Result<std::unique_ptr<StoppedNode>, LogFault> StoppedNode::open_if_alone(EventLog& log,
+                                                                          Tables& tables,
+                                                                          const Clock& clock,
+                                                                          Random& random) {
     std::unique_ptr<StoppedNode> node(new StoppedNode(log, tables, clock, random));
     ReplicaSettings settings;
     settings.raft.node = NodeId{*node_id(log)};
     node->replica_ =
         TRY(Replica::open(log, tables, node->applier_, random, settings, std::nullopt));
     TRY(node->replica_->run_alone());
-    if (!node->replica_->may_decide())
+    if (!node->replica_->may_decide()) node.reset();
+    return node;
+}
+
+Result<std::unique_ptr<StoppedNode>, LogFault> StoppedNode::open(EventLog& log, Tables& tables,
+                                                                 const Clock& clock,
+                                                                 Random& random) {
+    auto node = TRY(open_if_alone(log, tables, clock, random));
+    if (!node)
         return LogFault{
             "this node belongs to a cluster of several voters; it can't change the ledger alone "
             "while it is stopped"};

@@ -31,11 +31,6 @@ Result<void, LogFault> forget_cluster(EventLog& log);
 // may have been answered by nodes that are lost. Before the cluster is forgotten.
 Result<void, LogFault> take_whole_raft_log(EventLog& log, Tables& tables);
 
-// Records that events after the log's last one may be lost; `lost` gives the cause and the backup.
-// The ledger must have no cluster, or decide alone. `tables` are restored from the log.
-Result<void, LogFault> record_lost_history(EventLog& log, Tables& tables, const Clock& clock,
-                                           Random& random, const LostHistory& lost);
-
 // Only a node that decides alone can be written to: any other one would make another history than
 // the rest of its cluster. All outlive it; nobody else writes to `log`.
 class StoppedNode {
@@ -44,6 +39,11 @@ public:
     // and not applied before the last stop, too.
     static Result<std::unique_ptr<StoppedNode>, LogFault> open(EventLog& log, Tables& tables,
                                                                const Clock& clock, Random& random);
+    // Gives null instead of a fault if the node can't decide alone.
+    static Result<std::unique_ptr<StoppedNode>, LogFault> open_if_alone(EventLog& log,
+                                                                        Tables& tables,
+                                                                        const Clock& clock,
+                                                                        Random& random);
 
     // One batch, on the disk when it returns. With a refusal nothing is written.
     Result<void, NotWritten> commit(const std::vector<Submission>& all);

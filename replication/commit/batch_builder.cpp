@@ -276,14 +276,13 @@ void BatchBuilder::end_uses() {
     seal({}, {&uses.event, 1}, uses.newest);
 }
 
-void BatchBuilder::add_loss(LostHistory lost) {
+void BatchBuilder::add_loss(const LostHistory& lost) {
     end_uses();
-    lost.kept = growing_.view().next_seq();
     Submission own;
     own.request_id = lost_history_request_id(lost);
-    const Timestamp until = now();
-    Draft gap = on_ledger_stream(UsageGap{.from = growing_.view().ledger_time(), .until = until});
-    seal(own, {&gap, 1}, until);
+    const Timestamp time = now();
+    Draft gap = on_ledger_stream(UsageGap{.from = lost.from, .until = std::min(lost.until, time)});
+    seal(own, {&gap, 1}, time);
 }
 
 Result<Receipt> BatchBuilder::add(const Submission& submission, Readings* readings) {

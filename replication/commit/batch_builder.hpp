@@ -64,9 +64,9 @@ public:
         return !submission.idempotency && std::holds_alternative<UseKey>(submission.command);
     }
 
-    // Adds the record of a restore or recovery, with the cause and the backup of `lost`. This is
+    // Adds the record of a restore or recovery, whose period ends now at the latest. This is
     // deliberately not a command, so that no caller, node or edge can submit it.
-    void add_loss(LostHistory lost);
+    void add_loss(const LostHistory& lost);
 
     GrowingBatch& growing() { return growing_; }
     const LogBatch& batch() const { return growing_.batch(); }

@@ -70,7 +70,7 @@ class LateSealCase(BackupCase):
     def stored(self, is_forged: bool = False) -> pathlib.Path:
         """A data directory with the late seal, and a checkpoint that covers it."""
         data, entries = self.place("stored"), self.with_late_seal(self.entries, is_forged)
-        self.restore(self.backup, data)  # The seal overwrites the record of this restore.
+        self.restore(self.backup, data)
         leaves = list(map(verifier.leaf_hash, entries))
         for family, key, value in (
             ("events", struct.pack(">Q", len(self.entries)), entries[-1]),

@@ -8,7 +8,7 @@ import unittest
 
 from harness.program import run_program
 
-VERDICT = re.compile(r"^verified: ([\d,]+) events", re.MULTILINE)
+VERDICT = re.compile(r"^verified: ([\d,]+) events.* root (\S+)", re.MULTILINE)
 
 
 def stored_events(data: pathlib.Path, *flags: object) -> list[dict]:
@@ -36,25 +36,18 @@ def assert_restorable(
         case.assertEqual(result.returncode, 0, f"the ledger in {data}: {result}")
         return result.stdout
 
-    def verify(directory: pathlib.Path, *flags: object) -> int:
+    def verify(directory: pathlib.Path, *flags: object) -> tuple[int, str]:
         output = run("audit", "verify", "--data", directory, "--derived", *flags)
-        (events,) = VERDICT.findall(output)
-        return int(events.replace(",", ""))
+        ((events, root),) = VERDICT.findall(output)
+        return int(events.replace(",", "")), root
 
-    events = verify(data)
+    events, root = verify(data)
     with tempfile.TemporaryDirectory(prefix="keyledger-restorable-") as scratch:
         backup, restored = pathlib.Path(scratch, "backup"), pathlib.Path(scratch, "restored")
         run("backup", "--data", data, "--to", backup)
         run("restore", "--from", backup, "--data", restored)
-        restored_events = verify(restored, "--checkpoint", data / "checkpoint")
-        # The checkpoint vouches for the signed events, so only the rest needs comparing.
-        signed = int((data / "checkpoint").read_text().split("\n")[1])
-        if signed < events:
-            rest = ("--from", signed, "--until", events - 1)
-            here, there = (
-                [event["leafHash"] for event in stored_events(one, *rest)]
-                for one in (data, restored)
-            )
-            case.assertEqual(there, here, f"the restore of {data} has other events")
-    # A restore adds its record, and applies the events that were only in the node's Raft log.
-    case.assertGreater(restored_events, events, f"the restore of {data} lost events")
+        restored_events, restored_root = verify(restored, "--checkpoint", data / "checkpoint")
+    # A restore also applies the events that were only in the node's Raft log.
+    case.assertGreaterEqual(restored_events, events, f"the restore of {data} lost events")
+    if restored_events == events:
+        case.assertEqual(restored_root, root, f"the restore of {data} has other events")

@@ -84,9 +84,9 @@ class DamagedTail(LedgerCase):
         self.damage()
         said = self.recover("--checkpoint", kept)
         self.assertIn("none of them was signed", said)
-        self.assertEqual([cause for cause, _ in recorded_losses(self.data)], ["recovery"])
         self.assertEqual((self.data / "checkpoint").read_bytes(), kept.read_bytes())
         self.assert_serves()
+        self.assertEqual([cause for cause, _ in recorded_losses(self.data)], ["recovery"])
 
     def test_events_behind_the_damage_that_can_still_be_read_are_named(self):
         home = self.workspace()

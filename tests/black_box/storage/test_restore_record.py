@@ -2,10 +2,11 @@
 
 import pathlib
 import shutil
+import struct
 import time
 
 from harness.cases import seconds_of
-from harness.program import Server, run_program
+from harness.program import Server, run_program, tool
 from harness.restorable import recorded_losses, stored_events
 
 from storage.backups import INTEGRITY, BackupCase
@@ -50,15 +51,17 @@ class RestoreRecord(BackupCase):
         events = stored_events(data)
         self.assertEqual(events[:kept], self.kept[:kept])
         self.assertEqual(recorded_losses(data), [("restore", kept)])
-        gap = events[kept]["data"]
+        (record,) = (event for event in events if "keptEvents" in event["data"])
+        self.assertNotIn("LedgerStarted", [event["type"] for event in events[kept : record["seq"]]])
+        gap = record["data"]
         self.assertEqual(gap["from"], events[kept - 1]["time"])
-        self.assertEqual(gap["until"], events[kept]["time"])
+        self.assertEqual(gap["until"], record["time"])
         self.assertEqual(gap["backup"]["size"], len(self.kept))
         self.assertTrue(self.made[0] <= seconds_of(gap["backup"]["made"]) <= self.made[1], gap)
         self.assertNotIn("FormatRaised", [event["type"] for event in events[kept:]])
         self.verified(data, "--derived")
 
-    def test_every_kind_of_restore_is_recorded_right_after_the_kept_events(self) -> None:
+    def test_every_kind_of_restore_is_recorded_by_the_first_start(self) -> None:
         whole = len(self.kept)
         for name, flags, kept in (
             ("keyless", (), whole),
@@ -70,14 +73,48 @@ class RestoreRecord(BackupCase):
             with self.subTest(name):
                 said = self.restore(self.backup, self.place(name), *flags).stdout
                 self.assertIn(f"restored {kept} events", said)
+                self.assertEqual(recorded_losses(self.place(name)), [])
+                if name == "keyless":
+                    shutil.copy(self.log_key, self.place(name))
+                self.serve(self.place(name)).stop()
                 self.assert_recorded(self.place(name), kept)
+
+    def test_a_crash_between_the_record_and_the_removal_of_its_note_repeats_nothing(self) -> None:
+        data, kept = self.place("data"), len(self.kept)
+        self.restore(self.backup, data, "--log-key", self.log_key)
+
+        def meta(*arguments: str) -> list[str]:
+            place = (f"--db={data / 'ledger'}", "--column_family=meta", "--hex")
+            result = run_program(*place, *arguments, binary=tool("ldb", "rocksdb-tools"))
+            self.assertEqual(result.returncode, 0, result)
+            return result.stdout.split()
+
+        (note,) = (word for word in meta("scan") if word.lower().startswith("0x" + b"loss.".hex()))
+        for _ in ("died before the record", "died after it"):
+            meta("put", note, "0x" + struct.pack(">Q", kept).hex())
+            self.serve(data).stop()
+            self.assert_recorded(data, kept)
+            self.assertNotIn(note, meta("scan"))
+
+    def test_a_second_restore_keeps_the_first(self) -> None:
+        first, kept = self.place("first"), len(self.kept)
+        self.restore(self.backup, first, "--origin", "first")
+        self.program("backup", "--data", first, "--to", self.place("noted"), "--with-log-key")
+        self.serve(first).stop()
+        self.program("backup", "--data", first, "--to", self.place("recorded"))
+        for name, flags in (("noted", ()), ("recorded", ("--until", kept))):
+            with self.subTest(name):
+                data = self.place(f"from-{name}")
+                self.restore(self.place(name), data, *flags)
+                self.serve(data).stop()
+                self.assertEqual(recorded_losses(data), [("restore", kept), ("restore", kept + 1)])
 
     def test_a_copy_that_is_never_served_signs_no_fork(self) -> None:
         data, export = self.place("data"), self.place("export")
         self.restore(self.backup, data, "--log-key", self.log_key)
         self.program("audit", "export", "--data", data, "--format", "tiles", "--to", export)
         self.verified(self.later, "--checkpoint", export / "checkpoint")
-        self.verified(data, "--checkpoint", self.backup / "checkpoint")
+        self.assertEqual(stored_events(data), self.kept)
 
     def test_a_backup_that_is_used_as_a_data_directory_gets_one_record(self) -> None:
         for name, command, flags in (
@@ -102,7 +139,8 @@ class RestoreRecord(BackupCase):
         self.assertIn(f"event {len(self.kept)} records a restore from the backup of", said)
 
     def test_a_comparison_names_the_restore_of_this_ledger_only(self) -> None:
-        self.restore(self.later, self.place("copy"))
+        self.restore(self.later, self.place("copy"), "--log-key", self.log_key)
+        self.serve(self.place("copy")).stop()
         said = self.program(
             "keys", "compare", "--with", self.place("copy"), at=self.restored_server()
         )

@@ -4,14 +4,14 @@
 #include "http/text/json_build.hpp"
 #include "ledger/stored/event_codec.hpp"
 
-#include <algorithm>
 #include <string>
 
 namespace keyledger { inline namespace tools {
 namespace {
 
 // The server may be lying, so it can't make the search endless.
-std::optional<std::uint64_t> newest_listed_loss(WatchedServer& server, std::uint64_t end) {
+std::optional<std::uint64_t> newest_listed_loss(WatchedServer& server, std::uint64_t end,
+                                                std::uint64_t seen) {
     constexpr int pages_max = 20;
     const std::string first = "/v1/events?type=UsageGap&order=newest&limit=1000";
     std::string target = first;
@@ -22,7 +22,8 @@ std::optional<std::uint64_t> newest_listed_loss(WatchedServer& server, std::uint
         for (const JsonValue& event : items_at(*page, "items")) {
             const JsonValue* const data = event.find("data");
             const std::uint64_t seq = number_at(event, "seq").value_or(end);
-            if (data && text_at(*data, "node") == "0" && seq < end) return seq;
+            if (data && seq < end && number_at(*data, "keptEvents").value_or(seen) < seen)
+                return seq;
         }
         const std::string cursor = text_at(*page, "nextCursor");
         if (cursor.empty()) break;
@@ -36,8 +37,7 @@ std::optional<std::uint64_t> newest_listed_loss(WatchedServer& server, std::uint
 std::optional<LostHistory> find_signed_loss(WatchedServer& server, const TreeHead& tree,
                                             std::uint64_t seen) {
     if (!server.has_token()) return {};
-    // A record directly follows the kept events, so its seq is their number.
-    const auto seq = newest_listed_loss(server, std::min(seen, tree.size));
+    const auto seq = newest_listed_loss(server, tree.size, seen);
     if (!seq) return {};
     const std::string leaf = server.ask_with_key("/v1/ledger/entries/" + std::to_string(*seq)).body;
     const ServerCall asked = server.ask_inclusion({.index = *seq, .size = tree.size});
@@ -46,7 +46,8 @@ std::optional<LostHistory> find_signed_loss(WatchedServer& server, const TreeHea
         .index = *seq, .size = tree.size, .leaf = leaf_hash(leaf), .root = tree.root};
     if (!proof || !verify_inclusion(claim, *proof)) return {};
     const auto event = decode(leaf, {});
-    return event ? lost_history_in(*event) : std::nullopt;
+    const auto lost = event ? lost_history_in(*event) : std::nullopt;
+    return lost && lost->kept < seen ? lost : std::nullopt;
 }
 
 }}  // namespace keyledger::tools

@@ -2,13 +2,14 @@
 
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/stored/event_codec.hpp"
+#include "replication/cluster/pending_losses.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/recover_lost_file.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
 #include "tools/keyledger/backup/recovery_steps.hpp"
-#include "tools/keyledger/backup/restored_ledger.hpp"
 #include "tools/keyledger/backup/salvaged_ledger.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
@@ -139,7 +140,7 @@ Result<std::string, Failure> recover_before_damage(const CommandLine& line, cons
                 ", and its verifier key is:\n" + to_text(key.verifier()) + "\n";
         other = key.verifier();
     } else {
-        TRY(record_loss_in(left.log(), loss_by_recovery));
+        TRY(or_failure(note_loss_at_end(left.log(), loss_by_recovery)));
     }
     TRY(left.take_place(before.keys));
     if (first) TRY(take_key_of_recovery(data, *first, *other));

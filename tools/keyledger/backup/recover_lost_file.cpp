@@ -7,7 +7,7 @@
 #include "projections/replay/replay.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/cluster/bootstrap.hpp"
-#include "replication/cluster/stopped_node.hpp"
+#include "replication/cluster/pending_losses.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
@@ -120,8 +120,8 @@ Result<void, Failure> sign_anew(const CommandLine& line, const std::string& data
     Tables tables;
     if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
         return Failure{*problem};
-    TRY(or_failure(
-        record_lost_history(log, tables, system_clock(), system_random(), loss_by_recovery)));
+    TRY(or_failure(note_loss_at_end(log, loss_by_recovery)));
+    TRY(or_failure(record_pending_losses(log, tables, system_clock(), system_random())));
     // A rotation that the ledger has not heard of is stated too.
     const bool is_unsaid = keys.previous && tables.log_key() != current;
     const LogKeyRotated stated{
@@ -162,8 +162,9 @@ Result<std::string, Failure> recover_lost_key(const CommandLine& line, const std
                                            time_of_newest(log) + "\n" + std::string(not_proved)
                                      : std::string();
     // A current checkpoint shows that only the key is lost, unless the directory is a backup.
-    std::optional<LostHistory> lost = unrecorded_restore(data, log);
-    if (!lost && !is_good_checkpoint(data, log, before)) lost = loss_by_recovery;
+    TRY(or_failure(note_use_of_backup(data, log)));
+    std::optional<LostHistory> lost;
+    if (!is_good_checkpoint(data, log, before)) lost = loss_by_recovery;
     const auto other =
         TRY(go_on_as_other_log(data, log, origin, before,
                                "the signing key was lost; continued as a separate ledger", lost));

@@ -6,6 +6,7 @@
 #include "ledger/rocksdb/rocksdb_log.hpp"
 #include "projections/replay/replay.hpp"
 #include "replication/cluster/bootstrap.hpp"
+#include "replication/cluster/pending_losses.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_tail.hpp"
@@ -42,10 +43,11 @@ Result<void, Failure> go_on_alone(EventLog& log, Tables& tables,
     recovered.from_raft = log.next_seq() - events;
     recovered.newest = tables.ledger_time();
     const std::size_t members = members_of(tables);
+    // First, because a node without a cluster can be started even if this command is interrupted.
+    if (lost) TRY(or_failure(note_loss_at_end(log, *lost)));
     TRY(or_failure(forget_cluster(log)));
-    if (lost)
-        TRY(or_failure(record_lost_history(log, tables, system_clock(), system_random(), *lost)));
     TRY(or_failure(found_if_none(log, tables, system_clock(), system_random())));
+    TRY(or_failure(record_pending_losses(log, tables, system_clock(), system_random())));
     recovered.nodes_removed = members - members_of(tables);
     return {};
 }

@@ -6,6 +6,7 @@
 #include "ledger/log/file_owner.hpp"
 #include "ledger/proof/signers.hpp"
 #include "projections/integrity/verify.hpp"
+#include "replication/cluster/pending_losses.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/backup/backup.hpp"
@@ -82,7 +83,7 @@ private:
     MayFail read_key();
     MayFail bring_all();
     MayFail bring_some();
-    LostHistory loss() const;
+    MayFail note_restore() const;
     void remove_unfinished() const;
 
     const CommandLine& line_;
@@ -92,8 +93,9 @@ private:
     const std::string data_, unfinished_;
     OpenedLedger source_;  // with --until: what the events come from
     KnownCluster cluster_;
-    RemovalsByDetails removals_{};  // from the backup's events
-    std::uint64_t events_ = 0;      // that are kept
+    RemovalsByDetails removals_{};     // from the backup's events
+    std::vector<LostHistory> losses_;  // likewise
+    std::uint64_t events_ = 0;         // that are kept
     std::string told_of_erasures_, told_of_revocations_, told_of_seals_;
     bool is_other_log_ = false;           // it must not sign as the log that it was
     std::optional<SigningKeys> signing_;  // none: it can't be served yet
@@ -145,6 +147,7 @@ MayFail Restoration::verify(const EventLog& log) {
     const Verification found =
         verify_log(log, {backup_.checkpoint().checkpoint.tree}, progress_on(progress));
     removals_ = found.removals;
+    losses_ = found.losses;
     told_of_seals_ = outdated_seal_lines(found.outdated_seals);
     if (found.wrong) return Failure{to_text(*found.wrong), ExitCode::integrity};
     return {};
@@ -231,6 +234,7 @@ MayFail Restoration::make_target() {
 
 MayFail Restoration::bring_events() {
     TRY(until_ ? bring_some() : bring_all());
+    TRY(note_restore());
     if (until_ || !fetched_.newest.empty()) {
         const std::string& later = fetched_.newest.empty() ? fetched_.directory : fetched_.newest;
         const auto list = [&](const EventLog& log) {
@@ -245,10 +249,20 @@ MayFail Restoration::bring_events() {
                        fetched_.erasures, until_ ? source_.log.get() : nullptr, told_of_erasures_);
 }
 
-LostHistory Restoration::loss() const {
-    return {.cause = LossCause::restore,
-            .backup_made = backup_.manifest().made,
-            .backup_size = backup_.checkpoint().checkpoint.tree.size};
+MayFail Restoration::note_restore() const {
+    const auto log = TRY(or_failure(open_in(unfinished_, OpenOptions::Mode::existing)));
+    if (until_) {
+        // An earlier loss among the kept events must not vanish with its row or its record.
+        std::vector<LostHistory> earlier = pending_losses(*source_.log);
+        for (const LostHistory& lost : losses_)
+            if (lost.seq >= events_) earlier.push_back(lost);
+        for (const LostHistory& lost : earlier)
+            if (lost.kept < events_) TRY(or_failure(note_loss(*log, lost)));
+    }
+    return or_failure(note_loss(*log, {.cause = LossCause::restore,
+                                       .kept = events_,
+                                       .backup_made = backup_.manifest().made,
+                                       .backup_size = backup_.checkpoint().checkpoint.tree.size}));
 }
 
 MayFail Restoration::bring_all() {
@@ -274,8 +288,7 @@ MayFail Restoration::bring_all() {
     };
     TRY(look_into_it(look));
     events_ = TRY(leave_cluster(unfinished_));
-    const auto opened = TRY(or_failure(open_in(unfinished_, OpenOptions::Mode::existing)));
-    return record_loss_in(*opened, loss());
+    return {};
 }
 
 MayFail Restoration::bring_some() {
@@ -287,7 +300,7 @@ MayFail Restoration::bring_some() {
                        .bytes_done = done,
                        .bytes_all = total});
     };
-    return make_shorter_ledger(*source_.log, events_, loss(), unsaid_removals(removals_, events_),
+    return make_shorter_ledger(*source_.log, events_, unsaid_removals(removals_, events_),
                                unfinished_, show_progress);
 }
 
@@ -304,14 +317,13 @@ MayFail Restoration::bring_key() {
     return or_failure(replace_signing_key_file(signing_key_path(data_), *signing_));
 }
 
-// A separate ledger signs all that it holds. Otherwise the first start signs the restore's record:
-// a copy that is only inspected or exported must not sign a fork of a ledger that still runs.
+// The backup's; of another log, its own over all that it holds.
 MayFail Restoration::bring_checkpoint() {
     SignedNote note = backup_.checkpoint().note;
     if (is_other_log_) {
         const SignerKey& key = signing_->current;
         const TreeHead tree =
-            TRY(make_other_log(unfinished_, events_, backup_.keys().front(), key.verifier()));
+            TRY(make_other_log(unfinished_, backup_.keys().front(), key.verifier()));
         note = sign_checkpoint(tree, key);
     }
     return or_failure(write_checkpoint_file(checkpoint_path(data_), note));
@@ -337,7 +349,7 @@ std::string Restoration::summary() const {
                        told_of_retention(data_);
     const auto signers = checkpoint_signers(to_text(backup_.checkpoint().note), backup_.keys());
     text += "the backup was signed with key " + key_id_text(signers.front()) + "\n";
-    text += "event " + std::to_string(events_) + " records this restore for auditors\n";
+    text += "the first start will record this restore in the ledger, for auditors\n";
     text += told_of_erasures_ + (is_other_log_ ? "" : told_of_webhooks(data_));
     if (is_other_log_)
         text += "this is now a separate ledger, no longer " + backup_.keys().front().name +

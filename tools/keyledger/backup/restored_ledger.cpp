@@ -71,7 +71,6 @@ KeptEvents events_until(const EventLog& log, const Moment& until) {
 }
 
 Result<void, Failure> make_shorter_ledger(const EventLog& from, std::uint64_t end,
-                                          const LostHistory& lost,
                                           const std::vector<DetailsRemoved>& removals,
                                           const std::string& directory,
                                           const EventProgress& progress) {
@@ -82,7 +81,6 @@ Result<void, Failure> make_shorter_ledger(const EventLog& from, std::uint64_t en
     Tables tables;
     const RestoreResult restored = restore(log, tables, Rebuild::always, progress);
     if (auto problem = problem_of(restored)) return Failure{*problem, ExitCode::integrity};
-    TRY(or_failure(record_lost_history(log, tables, system_clock(), system_random(), lost)));
     if (!removals.empty()) {
         TRY(or_failure(state_removals(log, tables, system_clock(), system_random(), removals),
                        ExitCode::integrity));
@@ -92,21 +90,8 @@ Result<void, Failure> make_shorter_ledger(const EventLog& from, std::uint64_t en
     return {};
 }
 
-Result<void, Failure> record_loss_in(EventLog& log, const LostHistory& lost) {
-    // The events have been verified, so a flaw in what derives from them must not stop a restore.
-    std::optional<std::string> problem;
-    for (const Rebuild rebuild : {Rebuild::if_needed, Rebuild::always}) {
-        Tables tables;
-        problem = problem_of(restore(log, tables, rebuild));
-        if (!problem && TreeWriter::open(log))
-            return or_failure(
-                record_lost_history(log, tables, system_clock(), system_random(), lost));
-    }
-    return Failure{problem.value_or("the stored tree can't be read"), ExitCode::integrity};
-}
-
-Result<TreeHead, Failure> make_other_log(const std::string& directory, std::uint64_t kept,
-                                         const VerifierKey& before, const VerifierKey& after) {
+Result<TreeHead, Failure> make_other_log(const std::string& directory, const VerifierKey& before,
+                                         const VerifierKey& after) {
     auto opened =
         TRY(or_failure(open_in(directory, OpenOptions::Mode::existing), ExitCode::integrity));
     RocksdbLog& log = *opened;
@@ -116,7 +101,7 @@ Result<TreeHead, Failure> make_other_log(const std::string& directory, std::uint
     if (!TreeWriter::open(log))
         return Failure{"the stored tree does not match the events", ExitCode::integrity};
     const std::string reason = "restored from a backup as a separate ledger; the first " +
-                               std::to_string(kept) + " events come from " + before.name;
+                               std::to_string(log.next_seq()) + " events come from " + before.name;
     const LogKeyRotated rotated{.before = to_text(before), .after = to_text(after)};
     TRY(or_failure(state_other_key(log, tables, system_clock(), system_random(), rotated, reason),
                    ExitCode::integrity));

@@ -9,7 +9,6 @@
 #include "ledger/log/event_log.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/proof/signed_note.hpp"
-#include "ledger/rules/lost_history.hpp"
 #include "ledger/rules/retention_facts.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
@@ -30,21 +29,17 @@ struct KeptEvents {
 KeptEvents events_until(const EventLog& log, const Moment& until);
 
 // Makes a ledger in `directory`, which is not there, with the first `end` events of `from` and all
-// that follows from them; it records `lost`, and the details removed there (unsaid_removals). What
+// that follows from them; it says itself which details were removed there (unsaid_removals). What
 // is wrong, in words; then the directory is of no use.
 Result<void, Failure> make_shorter_ledger(const EventLog& from, std::uint64_t end,
-                                          const LostHistory& lost,
                                           const std::vector<DetailsRemoved>& removals,
                                           const std::string& directory,
                                           const EventProgress& progress);
 
-// Appends the record of a restore or recovery to a ledger whose tables aren't loaded.
-Result<void, Failure> record_loss_in(EventLog& log, const LostHistory& lost);
-
 // Says in the ledger of `directory` that `after` signs from here on, and not `before`. The tree
 // over all that it holds then, or what is wrong.
-Result<TreeHead, Failure> make_other_log(const std::string& directory, std::uint64_t kept,
-                                         const VerifierKey& before, const VerifierKey& after);
+Result<TreeHead, Failure> make_other_log(const std::string& directory, const VerifierKey& before,
+                                         const VerifierKey& after);
 
 // A warning if the ledger in `data` has webhooks; else empty.
 std::string told_of_webhooks(const std::string& data);

@@ -1,8 +1,6 @@
 #include "tools/keyledger/compare/signed_copy.hpp"
 
 #include "ledger/log/checkpoint_file.hpp"
-#include "ledger/rules/lost_history.hpp"
-#include "ledger/stored/event_codec.hpp"
 #include "projections/integrity/verify.hpp"
 #include "projections/replay/replay.hpp"
 #include "replication/edges/saved_feed.hpp"
@@ -46,17 +44,6 @@ Result<VerifierKey, ExitCode> signer_of_copy(Api& api,
                 to_text(*former),
             ExitCode::integrity);
     return former.value_or(*key);
-}
-
-// The record of its own restore must not make a copy look newer than its backup.
-std::uint64_t end_before_restores(const EventLog& log) {
-    std::uint64_t end = log.next_seq();
-    for (; end > 0; --end) {
-        const auto stored = log.read(end - 1);
-        const auto event = stored ? decode(stored->leaf, stored->personal) : std::nullopt;
-        if (!event || !lost_history_in(*event)) break;
-    }
-    return end;
 }
 
 }  // namespace
@@ -103,9 +90,8 @@ Result<void, ExitCode> read_signed_ledger(Api& api, const std::string& data, Sig
     if (tree.size <= ledger.log->next_seq()) trees.push_back(tree);
     const Verification found = verify_log(*ledger.log, std::move(trees));
     if (found.wrong) return refuse(to_text(*found.wrong));
-    const std::uint64_t end = end_before_restores(*ledger.log);
     // No signature covers the directory's snapshots.
-    if (const auto problem = problem_of(replay(*ledger.log, copy.tables, end)))
+    if (const auto problem = problem_of(replay(*ledger.log, copy.tables, ledger.log->next_seq())))
         return refuse(*problem);
     copy.signed_until = std::min(tree.size, ledger.log->next_seq());
     return {};

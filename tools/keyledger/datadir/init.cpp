@@ -141,8 +141,8 @@ ExitCode recover(const std::string& data, RootKeyPlace& place) {
     if (const auto problem = problem_of(restored)) return say(*problem, ExitCode::integrity);
     if (const auto created = place.make(); !created)
         return say(created.error().what, ExitCode::error);
-    if (const auto recorded = record_use_of_backup(data, *ledger.log, tables); !recorded)
-        return say(recorded.error().what, ExitCode::error);
+    if (const auto noted = note_use_of_backup(data, *ledger.log); !noted)
+        return say(noted.error().what, ExitCode::error);
     const Bootstrapped made = add_root_key(*ledger.log, tables, system_clock(), system_random());
     if (made) return place.take(*made);
     return say(reason_of(made.error(), "the ledger refused a new root key"), ExitCode::error);

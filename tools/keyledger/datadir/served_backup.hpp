@@ -4,18 +4,13 @@
 
 #include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
-#include "ledger/rules/lost_history.hpp"
-#include "projections/tables/tables.hpp"
 
-#include <optional>
 #include <string>
 
 namespace keyledger { inline namespace tools {
 
-// Returns the restore to record, if `data` is a backup to which no event has been added.
-std::optional<LostHistory> unrecorded_restore(const std::string& data, const EventLog& log);
-
-// Records that restore, unless other voters will send the node what it lacks.
-Result<void, LogFault> record_use_of_backup(const std::string& data, EventLog& log, Tables& tables);
+// Notes a pending restore if `data` is a backup to which no event has been added. Only for a sole
+// voter: any other node gets what it lacks from its cluster.
+Result<void, LogFault> note_use_of_backup(const std::string& data, EventLog& log);
 
 }}  // namespace keyledger::tools

@@ -117,7 +117,7 @@ constexpr CommandRow rows[] = {
          "--origin avoids this: it makes a separate ledger with its own name and key, and records\n"
          "that in the ledger. If --until cuts off events that the backup's checkpoint covers, the\n"
          "result is always a separate ledger; without --origin its name is generated.\n\n"
-         "Every restore adds an event that names the backup and the period that may be lost.\n",
+         "The first start adds an event that names the backup and the period that may be lost.\n",
      .example =
          "keyledger restore --from 2026-12-01 --data /var/lib/keyledger --log-key log.key\n"
          "keyledger restore --from s3://acme/keys --identity age.key --data new --log-key log.key\n"

@@ -4,6 +4,7 @@
 #include "http/edge/edge_identity.hpp"
 #include "http/front_door.hpp"
 #include "projections/tables/session_spill.hpp"
+#include "replication/cluster/pending_losses.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/disk/disk_watch.hpp"
 #include "replication/raft/node_identity.hpp"
@@ -111,6 +112,20 @@ void warn_of_ignored_edge(const Settings& settings, const EventLog& log, spdlog:
             settings.data);
 }
 
+// Runs before anything is served or signed.
+Result<void, LogFault> record_restores(const Settings& settings, EventLog& log, Tables& tables,
+                                       spdlog::logger& logger) {
+    if (is_sole_voter(log, tables)) TRY(note_use_of_backup(settings.data, log));
+    TRY(record_pending_losses(log, tables, system_clock(), system_random()));
+    for (const LostHistory& lost : pending_losses(log))
+        logger.warn(
+            "restore_not_recorded what=\"no event records the {} that kept {} events, because an "
+            "older version served it first; this node will record it when it starts as the only "
+            "voter\"",
+            ledger::to_text(lost.cause), lost.kept);
+    return {};
+}
+
 // The ledger with its tables, or what the program ends with; said by then.
 struct StartedLedger {
     ServedLedger ledger;
@@ -148,7 +163,7 @@ StartedLedger start_ledger(const Settings& settings, Tables& tables, AppliedSign
     }
     warn_of_ignored_edge(settings, *ledger.opened.log, logger);
     if (ledger.quarantine.empty()) {
-        const auto recorded = record_use_of_backup(settings.data, *ledger.opened.log, tables);
+        const auto recorded = record_restores(settings, *ledger.opened.log, tables, logger);
         if (!recorded) end_for(recorded.error(), logger);
     }
     applier.emplace(*ledger.opened.log, tables, signal);
