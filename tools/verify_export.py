@@ -2,9 +2,10 @@
 """Verify exports, receipts and proofs of a keyledger server, using only Python's standard library.
 
     verify_export.py [--key VKEY]... [--checkpoint KEPT]... DIRECTORY
-        Verify an export: hashes, tree, signature, event chains, seals, access reviews, and the feeds and
-        reports of edges. Without --key, the key in the export itself is trusted. KEPT is an earlier
-        checkpoint that the export must extend.
+        Verify an export: hashes, tree, signature, event chains, seals, access reviews, statements, daily
+        sums, and the feeds and reports of edges. The verdict lists restores, and what retention has
+        removed. Without --key, the key in the export itself is trusted. KEPT is an earlier checkpoint
+        that the export must extend.
     verify_export.py --key VKEY [--witness VKEY]... [--quorum N] FILE...
         Verify receipts. All witnesses, or N of them, must have cosigned.
     verify_export.py --key VKEY [--id KEY] [--max-age 1h] [--checkpoint KEPT]
@@ -24,13 +25,15 @@ A TIME is 2026-01-31T12:00:00Z, a relative time such as -30d, or a date in UTC; 
 
 The formats: RFC 6962 (tree), C2SP signed-note, tlog-checkpoint and tlog-tiles; an entry is 8 bytes and a
 canonical Cap'n Proto message. Exit codes: 0 verified, 6 verification failed, 2 usage error,
-1 the ledger has a newer format than this script reads, or the server did not deliver the proof.
+1 the ledger has a newer format than this script reads, the server did not deliver the proof, or a
+partial export lacks a seal that it needs.
 """
 
 import argparse
 import base64
 import bisect
 import codecs
+import collections
 import contextlib
 import datetime
 import hashlib
@@ -46,7 +49,7 @@ import struct
 import sys
 import time
 import urllib.parse
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 # More than a server writes, and than is read.
 NOTE_BYTES, TILE_BYTES, BUNDLE_BYTES = 256 * 1024, 256 * 32, 256 * (2 + 65_535)
@@ -71,7 +74,7 @@ class Newer(Wrong):
 
 
 class Unavailable(Wrong):
-    """The server did not deliver a page. That is no sign of tampering either."""
+    """The server did not deliver a page, or an export lacks a seal. That is no sign of tampering either."""
 
 
 def require(holds, what):
@@ -360,7 +363,9 @@ class Tree:
 
 # Entries: where event.capnp has what ties an event to others.
 FRAME = b"KL\0\1\0\0\0\1"
-ZEROS = (0,) * 14  # a struct has them behind its last number
+REMOVED_FRAME = b"KL\0\2"
+ZEROS = (0,) * 25  # a struct has them behind its last number
+USES_STREAM, AUDIT_STREAM = 2, 3  # retention removes only their events
 LEDGER_STREAM, KEY_STREAM, KEYS_USED, HEADS_SEALED, QUOTA_LEASES = 0, 1, 9, 14, (19, 20, 48)
 
 # Each struct of event.capnp: its name, its words of numbers, and the struct that each pointer leads to.
@@ -521,11 +526,14 @@ class Message:
         require(good, "has an invalid digest")
         return self.entry[8 * begin : 8 * begin + 32]
 
-    def text(self, pointers, number):
+    def data(self, pointers: range, number: int) -> bytes:
         begin, size = self.target(pointers, number, 1) or (1, 2)
         end = 8 * begin + (size >> 3)
         require(size & 7 == 2 and 1 <= begin and end <= len(self.entry), "has an invalid text")
-        return self.entry[8 * begin : end - 1]
+        return self.entry[8 * begin : end]
+
+    def text(self, pointers, number):
+        return self.data(pointers, number)[:-1]
 
     def texts(self, pointers, number):
         begin, size = self.target(pointers, number, 1) or (1, 6)
@@ -579,10 +587,10 @@ class Event:
             numbers, pointers = message.struct(pointers, 6)
         if self.kind == KEYS_USED:
             self.flush = numbers[:3]  # node or edge, boot, number
-            self.rows = [row for row, _ in message.rows(pointers, 0)]
+            self.rows = list(message.rows(pointers, 0))
             # A row without checks (a charge, or an account's part in a check) counts as one use,
             # so that a proof can't leave it out.
-            self.uses = [(row[0:2], max(row[2] >> 32, 1), row[5], row[6]) for row in self.rows]
+            self.uses = [(row[0:2], max(row[2] >> 32, 1), row[5], row[6]) for row, _ in self.rows]
         if self.kind in QUOTA_LEASES:
             self.of_key = numbers[0:2]
         if self.kind == HEADS_SEALED:
@@ -590,6 +598,32 @@ class Event:
 
     def body(self):
         return self.message.struct(self.pointers, 6)
+
+
+class RemovedEvent:
+    """What a partial export has in place of an event. Only its leaf hash is signed."""
+
+    def __init__(self, entry: bytes) -> None:
+        self.stream, unused, self.seq, self.revision, self.time = struct.unpack(">B3s3Q", entry[4:32])
+        require(not any(unused), "is not a valid event")
+        require(self.stream in (USES_STREAM, AUDIT_STREAM), "was removed, but no rule removes such events")
+
+
+def is_removed(entry: bytes) -> bool:
+    return len(entry) == 64 and entry.startswith(REMOVED_FRAME)
+
+
+def exported_leaf(entry: bytes) -> bytes:
+    return entry[32:] if is_removed(entry) else leaf_hash(entry)
+
+
+def as_int64(word: int) -> int:
+    return (word + 2**63) % 2**64 - 2**63
+
+
+def stated_totals(summary: Event) -> list[tuple]:
+    """Returns each key of a UsageSummarized, with its total of checks and its newest event."""
+    return [(row[:2], row[2], row[3]) for row, _ in summary.message.rows(summary.body()[1], 0)]
 
 
 def plan_id(event, slug):
@@ -753,8 +787,14 @@ class Reports:
     UNSIGNED = "follows checks of an edge that have no signed report"
 
     def __init__(self):
-        self.runs = {}  # by edge and boot: the public key, and the number of the last report
+        self.runs = {}  # by edge and boot: the public key, and the number and seq of the last report
         self.flush, self.checks, self.gap = None, 0, None  # these precede the next report
+        self.last_removed, self.lacks_rows = -1, False
+
+    def skip_removed(self, seq: int) -> None:
+        """The removed event may have been a report, or some checks of the next one."""
+        self.flush, self.checks, self.gap = None, 0, None
+        self.last_removed, self.lacks_rows = seq, True
 
     def add(self, event):
         if event.kind == KEYS_USED and event.flush[2] and event.flush[:2] in self.runs:
@@ -762,34 +802,35 @@ class Reports:
             self.flush = event.flush
             self.checks += sum(count for _, count, _, _ in event.uses)
             # The leader adds rows without checks, which charge accounts and bill customers.
-            self.checks -= sum(1 for row in event.rows if not row[2] >> 32 and row[13] & 0xFFFFFFFF)
+            self.checks -= sum(1 for row, _ in event.rows if not row[2] >> 32 and row[13] & 0xFFFFFFFF)
             return
         if event.type == "UsageGap":
             self.gap = event.body()[0][:2]
             return
         if event.type == "EdgeStarted":
             numbers, pointers = event.body()
-            self.runs[numbers[:2]] = event.message.digest(pointers, 0), 0
+            self.runs[numbers[:2]] = event.message.digest(pointers, 0), 0, event.seq
         elif event.type == "UsageReported":
             for numbers, pointers in event.message.rows(event.body()[1], 0):
                 rows, r, s = (event.message.digest(pointers, i) for i in range(3))
-                self.add_report(numbers[:6], rows, r + s)
+                self.add_report(event.seq, numbers[:6], rows, r + s)
         require(self.flush is None, self.UNSIGNED)
-        self.gap = None
+        self.gap, self.lacks_rows = None, False
 
-    def add_report(self, header, rows, signature):
+    def add_report(self, seq, header, rows, signature):
         run, number, checks = header[:2], header[2], header[5]
         require(run in self.runs, "has a report of an edge that never started")
-        (public, last), has_gap = self.runs[run], self.gap == run
+        (public, last, last_seq), has_gap = self.runs[run], self.gap == run
         text = "".join(f"{line}\n" for line in ("keyledger edge usage report 1", *header, rows.hex()))
         require(is_signed(public, signature, text.encode()), "has a report that its edge did not sign")
         require(self.flush in (None, header[:3]), self.UNSIGNED)
         require(number > last, "repeats a report of an edge")
-        require(number == last + 1 or has_gap, "skips a report of an edge")
+        require(number == last + 1 or has_gap or last_seq < self.last_removed, "skips a report of an edge")
         require(self.checks <= checks, "counts more checks than the edge reported")
-        require(self.checks == checks or has_gap, "counts fewer checks than the edge reported")
-        self.runs[run] = public, number
-        self.flush, self.checks, self.gap = None, 0, None
+        may_lack_checks = has_gap or self.lacks_rows
+        require(self.checks == checks or may_lack_checks, "counts fewer checks than the edge reported")
+        self.runs[run] = public, number, seq
+        self.flush, self.checks, self.gap, self.lacks_rows = None, 0, None, False
 
 
 # Access reviews.
@@ -978,9 +1019,7 @@ class KeyTerms:
         if changed >> self.OWNER & 1:
             self.owner = disclosed.get("owner")
         if changed >> self.EXPIRY & 1:
-            self.expiry = None
-            if message.target(settings, self.EXPIRY, 0):
-                self.expiry = (message.struct(settings, self.EXPIRY)[0][0] ^ 2**63) - 2**63
+            self.expiry = moment_at(message, settings, self.EXPIRY)
         if changed >> self.RESOURCE & 1:
             self.bind(message, settings, self.RESOURCE)
 
@@ -994,12 +1033,8 @@ def check_reviews(reviews, entries):
     """Reads an export again, to compare each review with the keys that its workspace had."""
     keys = {review.workspace: {} for review in reviews}
     grants_all, due, rules = {}, {}, {}
-    for review in reviews:
-        review.check_root()
-        for seq in {review.as_of, review.last.seq}:
-            due.setdefault(seq, []).append(review)
-    for seq, entry in enumerate(itertools.islice(entries, max(due, default=-1) + 1)):
-        event = Event(entry)
+
+    def follow(event: Event) -> None:
         message = event.message
         if isinstance(event.stream, tuple) and (slug := message.text(event.pointers, 0)) in keys:
             keys[slug].setdefault(event.stream, KeyTerms()).add(event, {})
@@ -1009,7 +1044,15 @@ def check_reviews(reviews, entries):
         elif rule := rule_of(event):
             rules.pop(rule, None)
             if rule == "identity" or message.texts(event.body()[1], 1):
-                rules[rule] = seq
+                rules[rule] = event.seq
+
+    for review in reviews:
+        review.check_root()
+        for seq in {review.as_of, review.last.seq}:
+            due.setdefault(seq, []).append(review)
+    for seq, entry in enumerate(itertools.islice(entries, max(due, default=-1) + 1)):
+        if not is_removed(entry):
+            follow(Event(entry))
         for review in due.get(seq, ()):
             name, own = f"review {id_text('rev_', review.id)}", keys[review.workspace]
             if seq == review.as_of:
@@ -1022,14 +1065,98 @@ def check_reviews(reviews, entries):
                 require(review.rules in ([], [*rules.values()]), f"{name} does not name the rules that were in force")
 
 
+# Restores and retention.
+def stated_time(milliseconds: int) -> str:
+    """Like time_of, for a field that may hold any number."""
+    try:
+        return time_of(milliseconds)
+    except OverflowError:
+        return f"{milliseconds} ms since 1970"
+
+
+class LostHistory:
+    """A UsageGap of node 0, which records a restore or a recovery. Its request ID has the details."""
+
+    def __init__(self, event: Event) -> None:
+        self.seq, self.kept, self.cause = event.seq, event.seq, "recovery"
+        self.since, self.until = map(as_int64, event.body()[0][2:4])
+        request = event.message.text(event.pointers, 2)
+        if parts := re.fullmatch(rb"restore:(\d{1,20}):(\d{1,15}):\d{1,20}", request):
+            self.kept = int(parts[1])
+            self.cause = f"restore from the backup of {stated_time(int(parts[2]))}"
+        elif parts := re.fullmatch(rb"recovery:(\d{1,20})", request):
+            self.kept = int(parts[1])
+
+    def __str__(self) -> str:
+        return (
+            f"event {self.seq} records a {self.cause}, which kept {self.kept} events; "
+            f"anything from {stated_time(self.since)} to {stated_time(self.until)} may be missing"
+        )
+
+
+class RemovedDetails:
+    """The removed events of one stream, and the newest DetailsRemoved that accounts for them."""
+
+    def __init__(self, subject: str) -> None:
+        self.subject, self.count, self.last = subject, 0, -1
+        self.until, self.before = 0, 0
+        self.revision = 0  # that the last one claims
+
+    def __str__(self) -> str:
+        return (
+            f"{self.count} events of {self.subject} before {stated_time(self.before)} "
+            "were removed by a rule, and only their hashes are verified"
+        )
+
+
+class LostTotals:
+    """Reads ahead in a partial export, because later events tell what the removed checks came to."""
+
+    def __init__(self, entries: Iterable[bytes]) -> None:
+        self.entries, self.read_until = enumerate(entries), 0
+
+    def before(self, seq: int) -> "dict | None":
+        """Returns the total and newest event of each key that is named from `seq` to the end of the
+        next whole summary. Returns None if there is no such summary before more removed checks."""
+        if seq < self.read_until:
+            return None
+        totals, has_begun = {}, False
+        # The main pass reports an unreadable event, with its own number.
+        with contextlib.suppress(Wrong):
+            for place, entry in self.entries:
+                self.read_until = place + 1
+                if place < seq:
+                    continue
+                if is_removed(entry):
+                    if RemovedEvent(entry).stream == USES_STREAM:
+                        return None
+                    continue
+                event = Event(entry)
+                for key, count, total, last in event.uses:
+                    totals.setdefault(key, (total - count, last))
+                if event.type == "UsageSummarized":
+                    for key, total, last in stated_totals(event):
+                        totals.setdefault(key, (total, last))
+                    first, following = event.body()[0][:2]
+                    has_begun = has_begun or first == 0
+                    if has_begun and following == 0:
+                        return totals
+        return None
+
+
 FALSE_SEAL = "seals key histories that do not match the events before it"
 
 
 class Chains:
     """Holds each event to those before it: time, its stream, keys' uses, and seals of all heads."""
 
-    def __init__(self):
+    def __init__(self, lost: "LostTotals | None" = None):
+        """Without `lost`, no event may be removed."""
         self.size, self.time, self.sealed = 0, 0, 0
+        self.lost, self.losses = lost, []
+        self.removals = {USES_STREAM: RemovedDetails("checks"), AUDIT_STREAM: RemovedDetails("reads")}
+        self.lacks_uses = False  # while it is set, the totals in `uses` may be too low
+        self.known_from = 0  # a seal of an earlier state covers removed checks
         self.streams = {}  # revision and newest leaf
         self.uses = {}  # of a key: its newest event, the one before, and its uses
         self.heads, self.feeds, self.reports = Heads(), Feeds(), Reports()
@@ -1038,20 +1165,58 @@ class Chains:
         self.plans = {}  # the revision of each
         self.outdated = []  # seals of an older state than an earlier seal, for check_outdated_seals
 
-    def add(self, entry, leaf):
-        event, seq = Event(entry), self.size
+    def add(self, entry: bytes, leaf: bytes) -> "Event | RemovedEvent":
+        removed = is_removed(entry)
+        require(self.lost or not removed, "was removed: only its hash is there")
+        event = RemovedEvent(entry) if removed else Event(entry)
         revision, previous = self.streams.get(event.stream, (0, b""))
-        require(event.seq == seq, "contains the wrong seq")
+        require(event.seq == self.size, "contains the wrong seq")
         require(self.time <= event.time < 2**63, "is earlier than the one before it")
-        goes_on = event.revision == revision + 1 and event.previous == previous
+        goes_on = event.revision == revision + 1 and (removed or event.previous == previous)
         require(goes_on, "does not match the previous event of its stream")
-        self.size, self.time = seq + 1, event.time
+        if removed and event.stream == USES_STREAM:
+            self.lacks_uses = True
+            self.reports.skip_removed(event.seq)
+        elif self.lacks_uses and (totals := self.lost.before(event.seq)) is not None:
+            self.resume_with(totals)
+        self.size, self.time = event.seq + 1, event.time
         self.streams[event.stream] = event.revision, leaf
+        if removed:
+            removal = self.removals[event.stream]
+            removal.count, removal.last, removal.revision = removal.count + 1, event.seq, event.revision
+        else:
+            self.add_content(event, leaf)
+        return event
+
+    def resume_with(self, totals: dict) -> None:
+        """Takes over what the removed checks came to, so that chains and seals are exact again."""
+        self.lacks_uses, self.known_from = False, self.size - 1
+        for key, (last, before, total) in self.uses.items():
+            told_total, told_last = totals.get(key, (0, 0))
+            if told_total > total:
+                total = told_total
+                if told_last < self.size:
+                    last = max(last, told_last)
+                else:  # the key was changed since, so nothing tells the seq of its last removed check
+                    self.known_from = max(self.known_from, told_last)
+            self.set_uses(key, last, before, total)
+
+    def add_content(self, event: Event, leaf: bytes) -> None:
+        seq = event.seq
         if isinstance(event.stream, tuple):
             _, before, total = self.uses.get(event.stream, (0, 0, 0))
             self.set_uses(event.stream, seq, before, total)
         for use in event.uses:
             self.add_use(seq, *use)
+        if event.type == "UsageSummarized":
+            for stated in stated_totals(event):
+                self.add_stated(seq, *stated)
+        if event.type == "UsageGap" and event.body()[0][0] == 0:
+            self.losses.append(LostHistory(event))
+        if event.type == "DetailsRemoved":
+            details, until, before = event.body()[0][:3]
+            if until <= seq and (removal := self.removals.get(USES_STREAM + details)):
+                removal.until, removal.before = max(removal.until, until), as_int64(before)
         if event.type == "LogKeyRotated":
             keys = (event.message.text(event.body()[1], i).decode() for i in (0, 1))
             self.rotations.append((seq, *keys))
@@ -1074,9 +1239,18 @@ class Chains:
         require(key in self.uses, "counts checks of a key that does not exist")
         last, older, counted = self.uses[key]
         last = older if last == seq else last  # all rows of an event name the event before it
-        require(before == last, "skips an earlier event of a key")
-        require(total == counted + count, "has a wrong total of a key's checks")
+        is_next = before == last or self.lacks_uses and last < before < seq
+        require(is_next, "skips an earlier event of a key")
+        adds_up = total == counted + count or self.lacks_uses and total > counted + count
+        require(adds_up, "has a wrong total of a key's checks")
         self.set_uses(key, seq, before, total)
+
+    def add_stated(self, seq: int, key: tuple, total: int, newest: int) -> None:
+        require(key in self.uses, "summarizes checks of a key that does not exist")
+        last, before, counted = self.uses[key]
+        is_later = self.lacks_uses and counted <= total and last <= newest < seq
+        require((total, newest) == (counted, last) or is_later, "has a wrong summary of a key's checks")
+        self.uses[key] = newest, before, total
 
     def set_uses(self, key, seq, before, total):
         self.uses[key] = seq, before, total
@@ -1084,6 +1258,8 @@ class Chains:
 
     def check_seal(self, seq, event):
         require(event.until < seq, "seals events that come after it")
+        if self.lacks_uses or event.until < self.known_from:
+            return
         if event.until < self.sealed:
             self.outdated.append(event)
         else:
@@ -1093,15 +1269,442 @@ class Chains:
         root, self.sealed = self.heads.root_at(seal.until), seal.until
         return seal.keys == len(self.heads.keys) and seal.root == root
 
+    def check_removals(self) -> None:
+        """Call this after the last event."""
+        for removal in self.removals.values():
+            is_explained = removal.last < removal.until
+            require(is_explained, f"event {removal.last} was removed, but no DetailsRemoved event says so")
+        last = self.removals[USES_STREAM].last
+        require(not self.lacks_uses, f"event {last} was removed before a summary stated its checks")
 
-def check_outdated_seals(seals: list, entries: Iterator) -> None:
+    def check_hidden_changes(self) -> None:
+        """A hash could stand for a key's last change, unless its stream goes on or a seal was compared."""
+        is_sealed = self.sealed >= max(self.known_from, 1)
+        for stream, removal in self.removals.items():
+            if removal.count and removal.revision == self.streams[stream][0] and not is_sealed:
+                raise Unavailable(
+                    f"event {removal.last} was removed, and no later seal shows that it wasn't a "
+                    "change of a key: restart the server, and export again"
+                )
+
+
+def check_outdated_seals(seals: list, entries: Iterator, lost: LostTotals) -> None:
     """Reads the events again, to compare each seal with the earlier state that it describes."""
-    chains = Chains()
+    chains = Chains(lost)
     for seal in sorted(seals, key=lambda seal: seal.until):
-        while chains.size <= seal.until:
+        while chains.size <= seal.until or chains.lacks_uses:
             entry = next(entries)
-            chains.add(entry, leaf_hash(entry))
+            chains.add(entry, exported_leaf(entry))
         require(chains.matches(seal), f"event {seal.seq} {FALSE_SEAL}")
+
+
+# Daily sums and statements. docs/contributing/metering.md gives the rules.
+DAY_MS, LOW_HALF = 86_400_000, 0xFFFF_FFFF
+OUTCOMES = """valid malformed unknown revoked suspended pending expired wrong_workspace wrong_environment
+ip_not_allowed wrong_resource insufficient_scope rate_limited quota_exceeded missing origin_not_allowed"""
+CHECKS_BY_OUTCOME = {number: f"{name} checks" for number, name in enumerate(OUTCOMES.split())}
+UNITS, REFUNDED, EXCESS = "units", "refunded units", "units of excess"
+
+
+def daily_figures(outcome: int, count: int, cost: int, refunded: int, excess: int) -> list[tuple[str, int]]:
+    checks = CHECKS_BY_OUTCOME.get(outcome, "other checks")
+    return [one for one in ((checks, count), (UNITS, cost), (REFUNDED, refunded), (EXCESS, excess)) if one[1]]
+
+
+class DailySums:
+    """Compares the days in each UsageSummarized with the rows of checks before it."""
+
+    UNCOMMITTED_MS = 2000
+
+    def __init__(self) -> None:
+        # By key, day and figure: what no summary has stated yet, and how much of it one may lack.
+        self.unstated, self.excused = collections.Counter(), collections.Counter()
+        # The newest rows, now and when the day changed. A summary's author may not have seen them.
+        self.recent, self.before_today = collections.deque(), ()
+        self.today, self.begun = 0, None
+        self.whole_from = 0  # the first day of which the export has all rows
+        self.kept_from = 0  # the first day of which the server has them
+        self.skippable_days = set()
+        self.proved = self.unproved = self.incomplete = 0
+
+    def add(self, event: "Event | RemovedEvent") -> None:
+        if event.time // DAY_MS != self.today:
+            self.today, self.before_today, self.recent = event.time // DAY_MS, self.recent, collections.deque()
+        while self.recent and event.time - self.recent[0][0] > self.UNCOMMITTED_MS:
+            self.recent.popleft()
+        if isinstance(event, RemovedEvent):
+            if event.stream == USES_STREAM:
+                self.whole_from = self.today + 1
+        elif event.kind == KEYS_USED:
+            for row, _ in event.rows:
+                self.add_row(row, event.time)
+        elif event.type == "LedgerStarted":
+            self.recent, self.before_today = collections.deque(), ()
+        elif event.type == "DetailsRemoved" and event.body()[0][0] == 0:
+            self.kept_from = max(self.kept_from, as_int64(event.body()[0][2]) // DAY_MS)
+        elif event.type == "UsageSummarized":
+            self.add_summary(event)
+
+    def add_row(self, row: tuple, now: int) -> None:
+        day, refunded = as_int64(row[4]) // DAY_MS, row[12] & LOW_HALF
+        cost = 0 if refunded else row[8]
+        for figure, amount in daily_figures(row[7] & LOW_HALF, row[2] >> 32, cost, refunded, row[15]):
+            place = row[:2], day, figure
+            self.unstated[place] += amount
+            if day == self.today:
+                self.recent.append((now, place, amount))
+            else:
+                self.excused[place] += amount
+
+    def add_summary(self, event: Event) -> None:
+        require(event.stream == LEDGER_STREAM, "is in the wrong stream")
+        (first, following, *_), body = event.body()
+        if first == 0:
+            for _, place, amount in self.before_today:
+                self.excused[place] += amount
+            self.begun, self.before_today = self.today, ()
+            if event.time % DAY_MS < 60_000:  # version 0.2.0 may have prepared it before midnight
+                self.skippable_days.add(self.today - 1)
+        for row, pointers in event.message.rows(body, 0):
+            entries = (numbers for numbers, _ in event.message.rows(pointers, 3))
+            for day, stated in itertools.groupby(entries, lambda numbers: numbers[0] & LOW_HALF):
+                self.add_day(row[:2], day, stated)
+        if following == 0 and self.begun is not None:
+            self.end_summary()
+
+    def add_day(self, key: tuple, day: int, stated: Iterable[tuple]) -> None:
+        if day < self.whole_from:
+            self.unproved += 1
+            return
+        self.proved += 1
+        for numbers in stated:
+            for figure, amount in daily_figures(numbers[0] >> 32, *numbers[1:5]):
+                self.unstated[key, day, figure] -= amount
+                if self.unstated[key, day, figure] < 0:
+                    raise self.wrong_sum(key, day, figure)
+
+    def end_summary(self) -> None:
+        lacking = set()
+        for (key, day, figure), rest in list(self.unstated.items()):
+            if not rest or day < self.whole_from:
+                del self.unstated[key, day, figure]
+            # Summaries drop the excess of an account that has only its own charges.
+            elif day < self.begun and figure != EXCESS:
+                is_due = day >= self.kept_from and day not in self.skippable_days
+                if is_due and rest > self.excused[key, day, figure]:
+                    raise self.wrong_sum(key, day, figure)
+                lacking.add((key, day))
+        for key, day, figure in list(self.excused):
+            if day < self.begun and (key, day) not in lacking:
+                del self.excused[key, day, figure]
+        self.begun, self.incomplete = None, len(lacking)
+
+    def wrong_sum(self, key: tuple, day: int, figure: str) -> Wrong:
+        rest, date = self.unstated[key, day, figure], stated_time(day * DAY_MS).split("T")[0]
+        return Wrong(
+            f"has a daily sum for key {id_text('key_', key)} on {date} with "
+            f"{abs(rest)} {'more' if rest < 0 else 'fewer'} {figure} than the events add up to"
+        )
+
+
+def meter_records(data: bytes, width: int, texts: int) -> Iterator[tuple]:
+    """Reads a field `meters`: a count, and records of `width` values, first texts and then integers."""
+    stream = io.BytesIO(data)
+
+    def take(size: int) -> bytes:
+        require(size <= len(data) - stream.tell(), "has invalid meters")
+        return stream.read(size)
+
+    def varint() -> int:
+        number = 0
+        for shift in range(0, 64, 7):
+            byte = take(1)[0]
+            number |= (byte & 0x7F) << shift
+            if byte < 0x80:
+                return number
+        raise Wrong("has invalid meters")
+
+    for _ in range(varint() if data else 0):
+        names = [take(varint()).decode("latin-1") for _ in range(texts)]
+        zigzags = [varint() for _ in range(width - texts)]
+        yield *names, *(as_int64(code >> 1 ^ -(code & 1)) for code in zigzags)
+
+
+def moment_at(message: Message, pointers: range, number: int) -> "int | None":
+    return as_int64(message.struct(pointers, number)[0][0]) if message.target(pointers, number, 0) else None
+
+
+# A figure of a statement is a meter, or None for the statement's own numbers, and what it counts.
+SPLIT = UNITS, "units from credits", "units of overage"
+ALLOWED, CREDITS = (None, "allowed checks"), (None, "granted credits")
+CHECK_CORRECTIONS, REFUNDED_CHECKS = (None, "corrections of checks"), (None, "refunded checks")
+METERS_MAX = 128
+
+
+def split_of(meter: "str | None", *amounts: int) -> dict:
+    return {(meter, part): amount for part, amount in zip(SPLIT, amounts)}
+
+
+class StatedPeriod:
+    """The totals of a final statement, or of an open period in a saved book."""
+
+    def __init__(self, message: Message, numbers: tuple, pointers: range) -> None:
+        self.since, self.until = map(as_int64, numbers[:2])
+        self.totals = collections.Counter({ALLOWED: numbers[2], CREDITS: numbers[3], (None, EXCESS): numbers[5]})
+        for line, _ in message.rows(pointers, 1):
+            self.totals.update(split_of(None, line[0] + line[1], line[2] + line[4], line[3] + line[5]))
+            self.totals[None, "units that only its lines have"] += line[6] + line[7]
+        lines = list(meter_records(message.data(pointers, 4), width=8, texts=2))
+        for meter, _, *amounts in lines:
+            self.totals.update(split_of(meter, *amounts[:3]))
+            self.totals.update(split_of(meter, *amounts[3:]))
+        # Books put the meters that don't fit into an event under one name.
+        self.folds_meters = len(lines) > METERS_MAX and ("*", UNITS) in self.totals
+
+
+def difference_of_totals(stated: dict, counted: dict, folds_meters: bool) -> "str | None":
+    """Describes the first figure that differs. Sums wrap around at 64 bits, as the server's do."""
+
+    def comparable(totals: dict) -> collections.Counter:
+        sums = collections.Counter()
+        for (meter, part), amount in totals.items():
+            figure = "checks" if folds_meters and meter is not None else meter, part
+            sums[figure] = as_int64(sums[figure] + amount)
+        return sums
+
+    stated, counted = comparable(stated), comparable(counted)
+    # A statement lacks the checks from before they had a quota, and so ignores their refunds.
+    refunded = counted.pop(REFUNDED_CHECKS, 0)
+    if counted.pop(CHECK_CORRECTIONS, 0) and 0 <= stated["checks", UNITS] - counted["checks", UNITS] <= refunded:
+        for part in SPLIT:
+            counted["checks", part] = stated["checks", part]
+    for meter, part in ((None, UNITS), *stated, *counted):
+        if stated[meter, part] != counted[meter, part]:
+            where = "" if meter is None else " on all meters" if folds_meters else f" on the meter {meter}"
+            return f"with {stated[meter, part]} {part}{where}, but the events add up to {counted[meter, part]}"
+    return None
+
+
+class Customer:
+    """What was billed to a customer, and is on no final statement yet."""
+
+    # A month can have millions of these: seq, the time billed, the time recorded, figure and amount.
+    ENTRY = struct.Struct("<QqqIq")
+
+    def __init__(self, event: Event) -> None:
+        self.workspace = event.message.text(event.pointers, 0)
+        self.pending, self.figures = bytearray(), {}
+        self.closed = []  # from each closing to the next opening
+        self.switches = []  # from when a next plan began to when that was recorded
+        self.final_as_of = self.final_until = 0
+        self.basis = event.seq  # `pending` depends on the rows from this event on
+        self.is_lost = self.folds_meters = False
+        self.trusted_until = -math.inf  # periods that have begun by then rest on an unproved book
+
+    def book(self, seq: int, when: int, now: int, amounts: dict) -> None:
+        for figure, amount in amounts.items():
+            if amount:
+                number = self.figures.setdefault(figure, len(self.figures))
+                self.pending += self.ENTRY.pack(seq, min(as_int64(when), now), now, number, as_int64(amount))
+
+    def entries(self) -> Iterator[tuple]:
+        return self.ENTRY.iter_unpack(self.pending)
+
+    def keep(self, entries: Iterable[tuple]) -> None:
+        self.pending = bytearray().join(itertools.starmap(self.ENTRY.pack, entries))
+
+    def add_row(self, event: Event, row: tuple, pointers: range) -> None:
+        first, last, units, used_at = row[3], row[4], row[18], row[24]
+        refunded = (row[19] & LOW_HALF) + (row[19] >> 32)
+        is_trade = units and event.message.text(pointers, 4)
+        if not is_trade:
+            amounts = split_of(None, units - refunded, *row[22:24]) | {ALLOWED: row[17], (None, EXCESS): row[15]}
+            self.book(event.seq, first if refunded or not used_at else used_at, event.time, amounts)
+        for meter, units, _, *paid, used_at in meter_records(event.message.data(pointers, 5), width=6, texts=1):
+            if meter == "cost" or not (units or any(paid)):
+                continue
+            amounts = split_of(meter, units, *paid)
+            if meter == "checks" and units <= 0:
+                amounts |= {CHECK_CORRECTIONS: 1, REFUNDED_CHECKS: -units}
+            when = event.time if units < 0 else first if units > 0 else used_at or last
+            self.book(event.seq, when, event.time, amounts)
+
+    def set_closed(self, is_closed: bool, now: int) -> None:
+        was_closed = self.closed and self.closed[-1][1] == math.inf
+        if is_closed and not was_closed:
+            self.closed.append([now, math.inf])
+        elif was_closed and not is_closed:
+            self.closed[-1][1] = now
+
+    def openings_after(self, end: int) -> list[float]:
+        """Returns when the customer came back, if they were closed at that time."""
+        return [until for since, until in self.closed if since <= end <= until]
+
+    def take_period(self, period: StatedPeriod, as_of: int) -> None:
+        # Use after a closing counts in the period that the closing ended. A new calendar that is
+        # recorded late moves the units since then to the running period.
+        other_ends = self.openings_after(period.until)
+        other_ends += [since for since, until in self.switches if since <= period.until <= until]
+        wrong = self.take_until(period.totals, period.until, as_of)
+        if wrong and all(self.take_until(period.totals, end, as_of) for end in other_ends):
+            raise Wrong(wrong)
+
+    def take_until(self, stated: dict, end: float, as_of: int) -> "str | None":
+        """Removes the entries before `end` if they add up to `stated`. Otherwise says what differs."""
+        figures, counted = list(self.figures), collections.Counter()
+        # A change that ends a period shares its millisecond with events on both sides.
+        tied = collections.defaultdict(collections.Counter)
+        for seq, when, now, number, amount in self.entries():
+            if seq < as_of and (when < end or when == now == end):
+                (counted if when < end else tied[seq])[figures[number]] += amount
+        wrong = difference_of_totals(stated, counted, self.folds_meters)
+        for last_tied in (-1, *sorted(tied)):
+            counted.update(tied[last_tied])
+            if not difference_of_totals(stated, counted, self.folds_meters):
+                self.keep(
+                    (seq, when, now, *rest)
+                    for seq, when, now, *rest in self.entries()
+                    if not (seq < as_of and when < end or seq <= last_tied and when == now == end)
+                )
+                return None
+        return wrong
+
+
+class Statements:
+    """Compares the statements and saved books in each StatementsPosted with the customers' rows."""
+
+    CUSTOMER_SINCE, CLOSED_AT = 14, 15  # each is a pointer of Settings, and a bit of `changed`
+
+    def __init__(self) -> None:
+        self.customers = {}
+        self.posted, self.last_removed = 0, -1
+        self.needed_from = 0  # saved books replace the rows before this event
+        self.proved = self.from_saved = self.unproved = self.incomplete = 0
+
+    def add(self, event: "Event | RemovedEvent") -> None:
+        if isinstance(event, RemovedEvent):
+            if event.stream == USES_STREAM:
+                self.last_removed = event.seq
+        elif event.kind == KEYS_USED:
+            for row, pointers in event.rows:
+                if row[16] >> 32 and (customer := self.customers.get(row[:2])):
+                    customer.add_row(event, row, pointers)
+        elif event.type in ("KeyCreated", "KeyChanged"):
+            self.add_change(event)
+        elif event.type == "KeyCredited" and (customer := self.customers.get(event.stream)):
+            (units, withdrawn, *_), body = event.body()
+            if not event.message.text(body, 0):
+                customer.book(event.seq, event.time, event.time, {CREDITS: units - withdrawn})
+        elif event.type == "DetailsRemoved":
+            # After a restore to an earlier point, the server lacks rows that an archive may still have.
+            details, until = event.body()[0][:2]
+            if details == 0 and until > self.needed_from:
+                for customer in self.customers.values():
+                    customer.is_lost |= customer.basis < until
+        elif event.type == "StatementsPosted":
+            self.add_posting(event)
+
+    def add_change(self, event: Event) -> None:
+        message, (numbers, body), is_change = event.message, event.body(), event.type == "KeyChanged"
+        _, settings = message.struct(body, int(is_change))
+        if event.stream not in self.customers:
+            if not message.target(settings, self.CUSTOMER_SINCE, 0):
+                return
+            if not self.customers:
+                self.needed_from = event.seq
+            self.customers[event.stream] = Customer(event)
+        customer = self.customers[event.stream]
+        if is_change and (effective := moment_at(message, body, 4)) is not None:
+            customer.switches.append((effective, event.time))
+        if not is_change or numbers[0] >> self.CLOSED_AT & 1:
+            customer.set_closed(bool(message.target(settings, self.CLOSED_AT, 0)), event.time)
+
+    def add_posting(self, event: Event) -> None:
+        require(event.stream == LEDGER_STREAM, "is in the wrong stream")
+        message, ((as_of, saved_until, *_), body) = event.message, event.body()
+        follows = self.posted < as_of <= event.seq and saved_until <= as_of
+        require(follows, "has statements that don't follow the previous ones")
+        for number, (kind, add) in enumerate((("statement", self.add_final), ("saved book", self.add_book))):
+            for numbers, pointers in message.rows(body, number):
+                customer = self.customers.get(numbers[:2])
+                try:
+                    is_known = customer and customer.workspace == message.text(event.pointers, 0)
+                    require(is_known, "that its workspace does not have")
+                    customer.is_lost |= self.last_removed >= max(customer.basis, self.needed_from)
+                    add(customer, message, numbers, pointers, as_of)
+                except Wrong as wrong:
+                    raise Wrong(f"has a {kind} for customer {id_text('key_', numbers)} {wrong}") from None
+        self.posted, self.needed_from = event.seq, max(self.needed_from, saved_until)
+
+    def add_final(self, customer: Customer, message: Message, numbers: tuple, pointers: range, as_of: int) -> None:
+        period, end = StatedPeriod(message, *message.struct(pointers, 0)), customer.final_until
+        follows = not customer.final_as_of or period.since == end or period.since > end and customer.openings_after(end)
+        follows = follows and period.since < period.until and numbers[2] == customer.final_as_of
+        require(follows, "that does not follow their previous one")
+        customer.final_as_of, customer.final_until = as_of, period.until
+        customer.folds_meters |= period.folds_meters
+        if customer.is_lost:
+            self.unproved += 1
+            return
+        customer.take_period(period, as_of)
+        if period.since <= customer.trusted_until:
+            self.from_saved += 1
+        else:
+            self.proved += 1
+        self.incomplete += any(now < period.until for _, _, now, _, _ in customer.entries())
+
+    def add_book(self, customer: Customer, message: Message, numbers: tuple, pointers: range, as_of: int) -> None:
+        follows = (as_int64(numbers[2]), numbers[3]) == (customer.final_until, customer.final_as_of)
+        require(follows, "that does not follow their last statement")
+        periods = [StatedPeriod(message, *one) for one in message.rows(pointers, 1)]
+        customer.folds_meters |= any(period.folds_meters for period in periods)
+        if not customer.is_lost:
+            for period in periods:
+                customer.take_period(period, as_of)
+            if wrong := customer.take_until({}, math.inf, as_of):
+                raise Wrong(wrong)
+        elif periods:
+            customer.trusted_until = periods[-1].since
+        customer.is_lost, customer.basis = False, as_of
+        customer.keep(entry for entry in customer.entries() if entry[0] >= as_of)
+        for period in periods:
+            # The later time of recording keeps these out of the period that ends at `since`.
+            customer.book(0, period.since, as_int64(period.since + 1), period.totals)
+
+
+class Sums:
+    """Keeps the first wrong sum until the end, because any other damage would explain it."""
+
+    def __init__(self) -> None:
+        self.days, self.statements, self.wrong = DailySums(), Statements(), None
+
+    def add(self, event: "Event | RemovedEvent") -> None:
+        if self.wrong:
+            return
+        try:
+            self.days.add(event)
+            self.statements.add(event)
+        except Wrong as wrong:
+            self.wrong = f"event {event.seq} {wrong}"
+
+    def findings(self) -> list[str]:
+        require(not self.wrong, self.wrong)
+        saved = ", from the totals that the server saved before it removed checks"
+        removed = ", whose checks were removed; only the signature vouches for the numbers"
+        postponed = " left usage that was recorded in time to the next one"
+        return [
+            f"{label}: {count} {thing}{'' if count == 1 else 's'}{rest}"
+            for label, count, thing, rest in (
+                ("recomputed", self.statements.proved, "statement", ""),
+                ("recomputed", self.days.proved, "daily sum", ""),
+                ("partly recomputed", self.statements.from_saved, "statement", saved),
+                ("not recomputed", self.statements.unproved, "statement", removed),
+                ("not recomputed", self.days.unproved, "daily sum", removed),
+                ("incomplete", self.statements.incomplete, "statement", postponed),
+                ("incomplete", self.days.incomplete, "daily sum", " missed checks that were recorded late"),
+            )
+            if count
+        ]
 
 
 # An export.
@@ -1138,26 +1741,41 @@ def note_in(path) -> str:
         return text_of(read(path, NOTE_BYTES))
 
 
-def trees_signed(notes, vkeys):
-    """The roots by their sizes, and who signed the largest tree, which is that of notes[0]."""
-    with naming(notes[0][0]):
-        size, root, signers = open_checkpoint(notes[0][1], vkeys)
-    roots = {size: root}
-    for path, note in notes[1:]:
-        with naming(path):
-            older, root = stated_tree(note)
-        require(older <= size, f"event seq={size} is missing: {path} covers {older} events")
-        require(roots.setdefault(older, root) == root, f"{path} belongs to a different history")
-    return dict(sorted(roots.items())), signers
+def tiles_in(directory: pathlib.Path) -> tuple[pathlib.Path, bool]:
+    """Returns the folder with an export's checkpoint and tiles, and whether the export is partial."""
+    if (directory / "partial/partial.json").exists() and not (directory / "checkpoint").exists():
+        directory /= "partial"
+    return directory, (directory / "partial.json").exists() and not (directory / "manifest.json").exists()
+
+
+def check_kept(trees: list[tuple], roots: dict[int, bytes], losses: list[LostHistory]) -> None:
+    """Compares kept checkpoints with the export's roots. A restore is named, but excuses nothing."""
+    exported = max(roots)
+    for path, size, root in trees:
+        if size > exported:
+            what = f"event seq={exported} is missing: {path} covers {size} events"
+        elif size == exported:
+            what = f"{path} belongs to a different history"
+        else:
+            what = f"the first {size} events do not match the signed checkpoint"
+        if restores := "".join(f"; {lost}" for lost in losses if lost.kept < size):
+            what += f"{restores}. That may explain the difference, but does not show what was lost, or why"
+        require(roots.get(size) == root, what)
 
 
 def verify_export(directory, vkeys=(), kept=(), linked=None):
     """With `linked`, the checkpoint in a file, it returns only the end of that file's verdict."""
+    directory, is_partial = tiles_in(directory)
     given, vkeys = vkeys, vkeys or keys_of(text_of(read(directory / "key", NOTE_BYTES)))
     own_key = ", with the key from the export itself: compare it with one that you trust"
     notes = [(path, note_in(path)) for path in (directory / "checkpoint", *kept)]
     notes += [] if linked is None else [("its checkpoint", linked)]
-    roots, signers = trees_signed(notes, vkeys)
+    with naming(notes[0][0]):
+        size, root, signers = open_checkpoint(notes[0][1], vkeys)
+    kept_trees = []
+    for path, note in notes[1:]:
+        with naming(path):
+            kept_trees.append((path, *stated_tree(note)))
     missing = []
 
     def compare(level, index, tile):
@@ -1167,33 +1785,37 @@ def verify_export(directory, vkeys=(), kept=(), linked=None):
         else:
             require(read(path, TILE_BYTES) == b"".join(tile), f"{path} does not match its entries")
 
-    tree, chains, begin = Tree(compare), Chains(), 0
-    entries = entries_of(directory, max(roots))
+    tree, sums, roots, entries = Tree(compare), Sums(), {}, entries_of(directory, size)
+    chains = Chains(LostTotals(entries_of(directory, size)) if is_partial else None)
     newer = None  # from there on only the tree is checked, which tells whether that event was signed
-    for size, root in roots.items():
-        for _ in range(begin, size):
-            entry = next(entries)
-            leaf = leaf_hash(entry)
+    for end in sorted({size, *(min(older, size) for _, older, _ in kept_trees)}):
+        for entry in itertools.islice(entries, end - tree.size):
+            leaf = exported_leaf(entry)
             try:
                 if not newer:
-                    chains.add(entry, leaf)
+                    sums.add(chains.add(entry, leaf))
             except Newer:
                 newer = Newer(f"event {tree.size}")
             except Exception as wrong:
                 raise Wrong(f"event {tree.size} {said(wrong)}") from wrong
             tree.add(leaf)
-        require(tree.root() == root, f"the first {size} events do not match the signed checkpoint")
-        begin = size
+        roots[end] = tree.root()
+    require(roots[size] == root, f"the first {size} events do not match the signed checkpoint")
+    check_kept(kept_trees, roots, chains.losses)
     next(entries, None)  # what is behind the last one
     for tile in tree.last_tiles():
         compare(*tile)
     if newer:
         raise newer
-    check_outdated_seals(chains.outdated, entries_of(directory, tree.size))
+    chains.check_removals()
+    check_outdated_seals(chains.outdated, entries_of(directory, size), LostTotals(entries_of(directory, size)))
     check_reviews(chains.reviews.values(), entries_of(directory, tree.size))
     for path, note in notes:
         with naming(path):
             signer = check_signer(note, vkeys, chains.rotations)
+    findings = [removal for removal in chains.removals.values() if removal.count]
+    findings += sums.findings() + [f"lost history: {lost}" for lost in chains.losses]
+    chains.check_hidden_changes()
     if linked is not None:
         return f"signed by {signer}; it is part of {directory}, {signed_by(signers, given)}"
     lacks = f"; {len(missing)} tiles of hashes are missing, {missing[0]} first" if missing else ""
@@ -1202,6 +1824,7 @@ def verify_export(directory, vkeys=(), kept=(), linked=None):
         held += f"; event {seal.seq} is an outdated seal, and matches the key histories at event {seal.until}"
     if chains.reviews:
         held += f"; access reviews that left out no key: {len(chains.reviews)}"
+    held += "".join(f"; {finding}" for finding in findings)
     return (
         f"{tree.size} events in {len(chains.streams)} streams, newest of {time_of(chains.time)}, root {base64.b64encode(root).decode()}{held}{lacks}; "
         f"{signed_by(signers, given)}{'' if given else own_key}"
