@@ -138,8 +138,9 @@ class History:
         eventually(is_recorded, 20, "a flush of checks")
 
     def work(self) -> None:
-        """Two busy moments within an hour, so that counts of the first may still be in memory."""
-        for pause in (0, self.chance.randrange(5 * 60, 50 * 60)):
+        """Two busy moments within an hour, so that counts of the first are still in memory."""
+        next_hour = HOUR - int(self.clock.now()) % HOUR
+        for pause in (next_hour, self.chance.randrange(5 * 60, 50 * 60)):
             self.clock.move(pause)
             self.wait_for_flush()
             new = self.create_key(["*"])
@@ -149,7 +150,7 @@ class History:
             keys = (new, revoked[-1], self.chance.choice(known))
             actions = list(itertools.product((self.check, self.request, self.read), keys))
             for action, key in self.chance.sample(actions, len(actions)):
-                for _ in range(self.chance.randint(1, 3)):
+                for _ in range(self.chance.randint(2, 3)):
                     action(key)
 
     def resume(self, cause: str, begin: float) -> None:
