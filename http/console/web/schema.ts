@@ -173,7 +173,7 @@ export type DerivedTokenSettings = {
 };
 export type Descendant = {
   kind: "admin_key" | "invitation" | "person" | "workload" | "customer_key" | "edge_group"
-    | "webhook" | "identity_edit" | "node" | "widening";
+    | "webhook" | "identity_edit" | "node" | "widening" | "sign_on_rule";
   id: string | null;
   name: string | null;
   workspace: string | null;
@@ -182,7 +182,8 @@ export type Descendant = {
   seq: number;
   time: Time;
   action?: "revoke" | "suspend" | "retire" | "remove" | "keep" | "review";
-  obstacle?: "ends_caller" | "beyond_authority";
+  obstacle?: "ends_caller" | "beyond_authority" | "last_administrator";
+  why?: "would_widen";
 };
 export type DescendantPage = {
   items: Descendant[];
@@ -261,6 +262,10 @@ export type Erasure = {
   nodes: ErasureNode[];
   absentEdges?: ErasureNode[];
   removedNodes: ErasureNode[];
+  feedCopies?: {
+    groupId: string;
+    name: string;
+  }[];
   notErased: string[];
 };
 export type ErasureNode = {

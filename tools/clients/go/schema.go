@@ -33,6 +33,7 @@ type Descendant struct {
 	Time      time.Time `json:"time"`
 	Action    string    `json:"action,omitempty"`
 	Obstacle  string    `json:"obstacle,omitempty"`
+	Why       string    `json:"why,omitempty"`
 }
 
 type KeyDescendants struct {

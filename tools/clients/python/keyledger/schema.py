@@ -32,6 +32,7 @@ class Descendant(TypedDict):
     time: str
     action: NotRequired[str]
     obstacle: NotRequired[str]
+    why: NotRequired[str]
 
 
 class KeyDescendants(TypedDict):

@@ -146,7 +146,7 @@ export type DerivedToken = {
 };
 export type Descendant = {
   kind: "admin_key" | "invitation" | "person" | "workload" | "customer_key" | "edge_group"
-    | "webhook" | "identity_edit" | "node" | "widening";
+    | "webhook" | "identity_edit" | "node" | "widening" | "sign_on_rule";
   id: string | null;
   name: string | null;
   workspace: string | null;
@@ -155,7 +155,8 @@ export type Descendant = {
   seq: number;
   time: Time;
   action?: "revoke" | "suspend" | "retire" | "remove" | "keep" | "review";
-  obstacle?: "ends_caller" | "beyond_authority";
+  obstacle?: "ends_caller" | "beyond_authority" | "last_administrator";
+  why?: "would_widen";
 };
 export type Duration = string;
 export type Force = boolean | null;
