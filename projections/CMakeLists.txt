@@ -125,6 +125,7 @@ add_library(projections STATIC
     integrity/statement_check.cpp
     integrity/statement_figures.cpp
     integrity/summary_check.cpp
+    integrity/loss_finder.cpp
     integrity/verify.cpp
     integrity/verify_export.cpp
     integrity/outdated_seals.cpp

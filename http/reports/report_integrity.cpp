@@ -177,12 +177,8 @@ private:
         const std::string detail = "size " + size_text(is_newer ? to : from) +
                                    (is_good ? " extends" : " does not extend") + " to size " +
                                    size_text(is_newer ? from : to) + " " + name;
-        if (!is_good)
-            note("consistency", "bad", detail + losses_within(kept));
-        else if (const std::string lost = losses_since(from.size); !lost.empty())
-            note("consistency", "not checked", detail + ", but later checkpoints may not" + lost);
-        else
-            note("consistency", "good", detail);
+        note("consistency", is_good ? "good" : "bad",
+             detail + (is_good ? losses_since(from.size) : losses_within(kept)));
         return {};
     }
 

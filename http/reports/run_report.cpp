@@ -86,6 +86,8 @@ Called<> run_lists(ReportRun& run, std::span<const BegunReport> reports) {
     unsigned facts = 0;
     for (const BegunReport& report : reports) {
         facts |= facts_behind(report.kind.report);
+        // In every list of keys, a row's `unknown` is about checks.
+        if (report.kind.report <= Report::over_lifetime) facts |= lacks_checks;
         // Such a caller sees no requests, and must not conclude that there were none.
         if (report.kind.report == Report::requests && run.source.caller.bound_workspace) {
             return call_failure("this report needs a key that isn't bound to a workspace",

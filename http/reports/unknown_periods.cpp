@@ -44,7 +44,7 @@ void UnknownPeriods::take(const JsonValue& event) {
                              text_at(*data, "details") == "uses",
                              time_at(*data, "before").value_or(time)});
     } else if (seq > as_of_) {
-        if (type == "EdgeStarted") later_edges_.insert(text_at(*data, "edge"));
+        return;
     } else if (type == "EdgeGroupSet") {
         for (const JsonValue& slug : items_at(*data, "workspaces"))
             groups_[text_at(*data, "groupId")].insert(slug.text);
@@ -62,9 +62,10 @@ void UnknownPeriods::take(const JsonValue& event) {
 }
 
 void UnknownPeriods::take_gap(const JsonValue& event, const JsonValue& data) {
-    const Gap gap{number_at(event, "seq").value_or(0), text_at(data, "node"), text_at(data, "boot"),
-                  time_at(data, "from").value_or(Timestamp{}),
-                  time_at(data, "until").value_or(Timestamp::max())};
+    Gap gap{number_at(event, "seq").value_or(0), text_at(data, "node"), text_at(data, "boot"),
+            time_at(data, "from").value_or(Timestamp{}),
+            time_at(data, "until").value_or(Timestamp::max())};
+    gap.latest = gaps_.empty() ? gap.until : std::max(gap.until, gaps_.back().latest);
     gaps_.push_back(gap);
     if (gap.node != node_of_lost_history) return;
     // An older server shows the cause only in the request ID.
@@ -92,13 +93,16 @@ void UnknownPeriods::take_workspace(const std::string& slug, const JsonValue& da
         stale.longest = std::max(stale.longest, stale.limit.value_or(stale_without_limit));
 }
 
-void UnknownPeriods::add_removal(unsigned missing, std::uint64_t until) {
+void UnknownPeriods::add_removal(unsigned missing, std::uint64_t until, std::uint64_t first,
+                                 Timestamp from) {
     if (until == 0) return;
+    first_removed_ = first;
     const bool is_of_checks = missing == lacks_checks;
     (is_of_checks ? checks_from_ : reads_from_) = until;
     UnknownPeriod period{
         .cause = UnknownCause::retention,
         .missing = missing,
+        .from = from,
         .detail = "the retention rule has removed details before event " + std::to_string(until)};
     const auto removal = std::ranges::find_if(removals_, [&](const Removal& one) {
         return one.is_of_checks == is_of_checks && one.until >= until;
@@ -138,8 +142,9 @@ void UnknownPeriods::finish(Timestamp now, const std::optional<std::string>& wor
     };
     for (const Gap& gap : gaps_) {
         if (gap.node == node_of_lost_history) continue;
-        if (!edges_.contains(gap.node) && !later_edges_.contains(gap.node)) {
-            add_node_gap(gap, losses);
+        const auto run = start_of_run_.find({gap.node, gap.boot});
+        if (run != start_of_run_.end()) {
+            add_node_gap(gap, run->second, losses);
         } else if (matters(gap.node)) {
             add({.cause = UnknownCause::edge_gap,
                  .missing = lacks_checks,
@@ -150,12 +155,12 @@ void UnknownPeriods::finish(Timestamp now, const std::optional<std::string>& wor
                  .detail = "a light edge may have answered checks that it never reported"});
         }
     }
-    for (const std::string& id : unsettled_)
-        if (matters(id)) add_silence(id, now);
+    add_silences(now, workspace);
     std::ranges::stable_sort(periods_, {}, &UnknownPeriod::from);
 }
 
-void UnknownPeriods::add_node_gap(const Gap& gap, const std::vector<UnknownPeriod>& losses) {
+void UnknownPeriods::add_node_gap(const Gap& gap, std::uint64_t start,
+                                  const std::vector<UnknownPeriod>& losses) {
     UnknownPeriod period{.cause = UnknownCause::crash,
                          .missing = lacks_checks,
                          .from = gap.from,
@@ -163,18 +168,14 @@ void UnknownPeriods::add_node_gap(const Gap& gap, const std::vector<UnknownPerio
                          .seq = gap.seq,
                          .node = gap.node,
                          .detail = "the node's last checks may not have been recorded"};
-    Timestamp counted_from = gap.from - repeats_wait_max;
-    if (const auto run = start_of_run_.find({gap.node, gap.boot}); run != start_of_run_.end()) {
-        counted_from = std::max(counted_from, std::min(starts_.at(run->second), gap.from));
-        // The run in which a backup was made has no end in that backup, though it didn't crash.
-        for (const UnknownPeriod& loss : losses) {
-            if (run->second < loss.kept && loss.kept <= gap.seq && gap.from <= loss.until)
-                period.cause = loss.cause;
-        }
+    // The run in which a backup was made has no end in that backup, though it didn't crash.
+    for (const UnknownPeriod& loss : losses) {
+        if (start < loss.kept && loss.kept <= gap.seq && gap.from <= loss.until)
+            period.cause = loss.cause;
     }
     add(period);
     period.missing = lacks_requests | lacks_reads;
-    period.from = counted_from;
+    period.from = std::clamp(starts_.at(start), gap.from - repeats_wait_max, gap.from);
     period.has_minimums = true;
     period.detail =
         "counts are minimums: the node's last requests and reads, and up to an hour of "
@@ -182,27 +183,44 @@ void UnknownPeriods::add_node_gap(const Gap& gap, const std::vector<UnknownPerio
     add(std::move(period));
 }
 
-void UnknownPeriods::add_silence(const std::string& id, Timestamp now) {
-    const Edge& edge = edges_.at(id);
-    Duration stale{};
-    for (const auto& [slug, staleness] : staleness_)
-        if (serves(edge, slug)) stale = std::max(stale, staleness.longest);
-    if (edge.is_running ? now - edge.heard < edge_is_silent_after : stale == Duration{}) return;
-    const bool goes_on = edge.is_running || edge.heard + stale > now;
-    add({.cause = UnknownCause::edge_silent,
-         .missing = lacks_checks,
-         .from = edge.heard,
-         .until = goes_on ? Timestamp::max() : edge.heard + stale,
-         .node = id,
-         .detail = edge.is_running ? "a light edge hasn't reported since; it is idle or cut off"
-                                   : "a light edge that was dropped could still answer checks"});
+// An idle edge sends no reports, so it looks like one that is cut off. That matters only if it may
+// answer without a lease: any other edge stops answering, and gets a gap when it is dropped.
+void UnknownPeriods::add_silences(Timestamp now, const std::optional<std::string>& workspace) {
+    std::map<std::string, Duration> stale_by_group;
+    for (const auto& [group, slugs] : groups_) {
+        Duration& stale = stale_by_group[group];
+        for (const std::string& slug : slugs)
+            if (!workspace || slug == *workspace) stale = std::max(stale, staleness_[slug].longest);
+    }
+    for (const std::string& id : unsettled_) {
+        const Edge& edge = edges_.at(id);
+        Duration stale{};
+        for (const std::string& group : edge.groups) {
+            (edge.is_running ? running_ : dropped_)[group].insert(edge.heard);
+            stale = std::max(stale, stale_by_group[group]);
+        }
+        if (stale == Duration{} || (edge.is_running && now - edge.heard < edge_is_silent_after))
+            continue;
+        const bool goes_on = edge.is_running || edge.heard + stale > now;
+        add({.cause = UnknownCause::edge_silent,
+             .missing = lacks_checks,
+             .from = edge.heard,
+             .until = goes_on ? Timestamp::max() : edge.heard + stale,
+             .node = id,
+             .detail = edge.is_running
+                           ? "a light edge hasn't reported since; it is idle or cut off"
+                           : "a light edge that was dropped could still answer checks"});
+    }
+}
+
+bool UnknownPeriods::serves(const std::string& group, const std::string& workspace) const {
+    const auto found = groups_.find(group);
+    return found != groups_.end() && found->second.contains(workspace);
 }
 
 bool UnknownPeriods::serves(const Edge& edge, const std::string& workspace) const {
-    return std::ranges::any_of(edge.groups, [&](const std::string& id) {
-        const auto group = groups_.find(id);
-        return group != groups_.end() && group->second.contains(workspace);
-    });
+    return std::ranges::any_of(edge.groups,
+                               [&](const std::string& group) { return serves(group, workspace); });
 }
 
 UnknownReasons UnknownPeriods::find(const std::string& workspace, Timestamp since,
@@ -212,22 +230,23 @@ UnknownReasons UnknownPeriods::find(const std::string& workspace, Timestamp sinc
     UnknownReasons reasons;
     const auto hides_checks = [&](const Gap& gap) {
         if (gap.seq > as_of_ || gap.until <= since) return false;
-        const auto edge = edges_.find(gap.node);
-        const bool is_edge = edge != edges_.end();
-        // A node's gap begins at its last contact. An edge's may begin while it is cut off.
-        const Timestamp spread = since + change_spreads_within + (is_edge ? stale : Duration{});
-        if (only_spreading && gap.from > spread) return false;
-        return !is_edge || serves(edge->second, workspace);
+        if (only_spreading && gap.from > since + change_spreads_within + stale) return false;
+        if (const auto edge = edges_.find(gap.node); edge != edges_.end())
+            return serves(edge->second, workspace);
+        // A node's gap begins at its last contact. Only an edge's may begin while it is cut off.
+        return !only_spreading || gap.from <= since + change_spreads_within;
     };
-    if (std::any_of(gaps_.rbegin(), gaps_.rend(), hides_checks)) reasons.insert("usage_gap");
-    // An idle edge sends no reports, so it looks like one that is cut off. One that was forgotten
-    // may still answer from its old keys.
-    const auto is_silent = [&](const std::string& id) {
-        const Edge& edge = edges_.at(id);
-        return edge.heard <= since && (edge.is_running || since < edge.heard + stale) &&
-               serves(edge, workspace);
-    };
-    if (std::ranges::any_of(unsettled_, is_silent)) reasons.insert("edge_silent");
+    // This runs for every row, so it must not visit all gaps and edges that there ever were.
+    const auto first = std::ranges::upper_bound(gaps_, since, {}, &Gap::latest);
+    if (std::any_of(first, gaps_.end(), hides_checks)) reasons.insert("usage_gap");
+    for (const auto& [group, heard] : running_)
+        if (*heard.begin() <= since && serves(group, workspace)) reasons.insert("edge_silent");
+    // An edge that was dropped may still answer from its old keys.
+    for (const auto& [group, heard] : dropped_) {
+        if (heard.upper_bound(since - stale) != heard.upper_bound(since) &&
+            serves(group, workspace))
+            reasons.insert("edge_silent");
+    }
     return reasons;
 }
 

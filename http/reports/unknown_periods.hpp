@@ -59,7 +59,9 @@ public:
     void take(const JsonValue& event);
     void add(UnknownPeriod period) { periods_.push_back(std::move(period)); }
     // Retention has removed the checks, or else the reads and requests, before that event.
-    void add_removal(unsigned missing, std::uint64_t until);
+    // An export may still have those before the event `first` and the time `from`.
+    void add_removal(unsigned missing, std::uint64_t until, std::uint64_t first = 0,
+                     Timestamp from = Timestamp::min());
     std::set<std::string> running_edges() const;
     void hear_edge(const std::string& id, Timestamp until) { edges_.at(id).heard = until; }
     // Whether a restore or recovery precedes that event, with no start between them.
@@ -70,8 +72,10 @@ public:
     // By their beginning.
     const std::vector<UnknownPeriod>& all() const { return periods_; }
 
-    // Whether retention has removed checks from the event `seq` on.
-    bool lacks_details(std::uint64_t seq) const { return seq < checks_from_; }
+    // Whether retention has removed checks that the state as of the event `seq` needs.
+    bool lacks_details(std::uint64_t seq) const {
+        return seq >= first_removed_ && seq < checks_from_;
+    }
     std::uint64_t reads_from() const { return reads_from_; }
     // Why checks in the workspace after `since` may be missing, apart from retention.
     UnknownReasons after(const std::string& workspace, Timestamp since) const;
@@ -87,6 +91,7 @@ private:
         std::uint64_t seq = 0;
         std::string node{}, boot{};
         Timestamp from{}, until{};
+        Timestamp latest{};  // no gap so far ends later
     };
     struct Removal {
         std::uint64_t seq = 0, until = 0;
@@ -106,22 +111,25 @@ private:
 
     void take_gap(const JsonValue& event, const JsonValue& data);
     void take_workspace(const std::string& slug, const JsonValue& data);
-    void add_node_gap(const Gap& gap, const std::vector<UnknownPeriod>& losses);
-    void add_silence(const std::string& id, Timestamp now);
+    void add_node_gap(const Gap& gap, std::uint64_t start,
+                      const std::vector<UnknownPeriod>& losses);
+    void add_silences(Timestamp now, const std::optional<std::string>& workspace);
+    bool serves(const std::string& group, const std::string& workspace) const;
     bool serves(const Edge& edge, const std::string& workspace) const;
     UnknownReasons find(const std::string& workspace, Timestamp since, bool only_spreading) const;
 
-    std::uint64_t as_of_ = 0, checks_from_ = 0, reads_from_ = 0;
+    std::uint64_t as_of_ = 0, first_removed_ = 0, checks_from_ = 0, reads_from_ = 0;
     std::vector<UnknownPeriod> periods_;
     std::vector<Gap> gaps_;
     std::vector<Removal> removals_;
     std::map<std::uint64_t, Timestamp> starts_;                                  // of nodes, by seq
     std::map<std::pair<std::string, std::string>, std::uint64_t> start_of_run_;  // by node and boot
     std::map<std::string, Edge> edges_;
-    std::set<std::string> later_edges_;                    // that started after `as_of_`
     std::set<std::string> unsettled_;                      // the edges that haven't stopped cleanly
     std::map<std::string, std::set<std::string>> groups_;  // all workspaces that each ever had
     std::map<std::string, Staleness> staleness_;
+    // When the unsettled edges were last heard, by their group. finish() fills both.
+    std::map<std::string, std::set<Timestamp>> running_, dropped_;
 };
 
 }}  // namespace keyledger::http

@@ -1,9 +1,7 @@
 #include "http/reports/unknown_reader.hpp"
 
-#include "ledger/rules/lost_history.hpp"
+#include "projections/integrity/loss_finder.hpp"
 
-#include <algorithm>
-#include <array>
 #include <utility>
 
 namespace keyledger { inline namespace http {
@@ -11,10 +9,9 @@ namespace {
 
 // An edge that has sent none of the newest reports counts as silent since its start.
 constexpr std::size_t edge_reports_read_max = 10'000;
-
-// What older programs wrote during a restore or recovery, before the new signing key.
-constexpr std::array<std::string_view, 6> written_by_old_restores{
-    "NodeAdded", "NodeRemoved", "UsageGap", "DetailsRemoved", "ValuesErased", "WebhookSet"};
+// There may be very many of these events, and edges can lose only checks.
+constexpr const char* types_of_edges =
+    ",EdgeGroupSet,EdgeStarted,EdgeStopped,WorkspaceCreated,WorkspaceChanged";
 
 class UnknownReader {
 public:
@@ -38,16 +35,17 @@ public:
             reads_from = TRY(details_from(api_.get("/v1/events" + query_text(first))));
         }
         if (knows_edges) {
-            TRY(
-                read_events("UsageGap,LedgerStarted,LogKeyRotated,EdgeGroupSet,EdgeStarted,"
-                            "EdgeStopped,WorkspaceCreated,WorkspaceChanged"));
+            TRY(read_events("UsageGap,LedgerStarted,LogKeyRotated" +
+                            std::string((wanted & lacks_checks) != 0 ? types_of_edges : "")));
         } else {
             for (const char* type : {"UsageGap", "LedgerStarted", "LogKeyRotated"})
                 TRY(read_events(type));
         }
         if (checks_from > 0 || reads_from > 0) TRY(read_events("DetailsRemoved"));
-        unknown_.add_removal(lacks_checks, checks_from);
-        unknown_.add_removal(lacks_reads | lacks_requests, reads_from);
+        const ArchivedPart& archived = source_.caller.archived;
+        unknown_.add_removal(lacks_checks, checks_from, archived.end, archived.until);
+        unknown_.add_removal(lacks_reads | lacks_requests, reads_from, archived.end,
+                             archived.until);
         for (const JsonValue& rotation : rotations_) TRY(read_unrecorded_loss(rotation));
         if ((wanted & lacks_checks) != 0) TRY(read_edge_reports());
         if (source_.caller.bound_workspace) {
@@ -68,7 +66,11 @@ private:
         return decimal_number(page.header("X-Ledger-Details-From")).value_or(0);
     }
 
-    Called<> read_events(const char* types) {
+    std::uint64_t requests_from() const {
+        return source_.seq < source_.caller.archived.end ? 0 : api_.details_from();
+    }
+
+    Called<> read_events(const std::string& types) {
         const Parameters parameters{{"type", types}};
         return api_.each_page("/v1/events", parameters, [&](const std::vector<JsonValue>& events) {
             for (const JsonValue& event : events) {
@@ -80,18 +82,16 @@ private:
         });
     }
 
-    // Version 0.4.0 and older left only this trace: a key of another origin, or the same key again
-    // after the last checkpoint was lost. So does a restored ledger that was never started.
+    // Finds what a LossFinder would, without reading all events.
     Called<> read_unrecorded_loss(const JsonValue& rotation) {
-        if (text_at(rotation, "requestId") == nothing_lost_request_id) return {};
         const std::string before = cell_text(member_at(rotation, "data.before")),
                           after = cell_text(member_at(rotation, "data.after"));
-        const bool has_same_origin =
-            before.substr(0, before.find('+')) == after.substr(0, after.find('+'));
         const std::uint64_t seq = number_at(rotation, "seq").value_or(0);
-        if ((has_same_origin && before != after) || unknown_.follows_loss(seq)) return {};
+        if (!rotation_shows_loss(before, after, text_at(rotation, "requestId")) ||
+            unknown_.follows_loss(seq))
+            return {};
         UnknownPeriod period{
-            .cause = has_same_origin ? UnknownCause::recovery : UnknownCause::restore,
+            .cause = before == after ? UnknownCause::recovery : UnknownCause::restore,
             .until = time_at(rotation, "time").value_or(Timestamp::max()),
             .seq = seq,
             .detail = "event " + std::to_string(seq) +
@@ -107,7 +107,7 @@ private:
             const JsonValue event = parse_answer(answer.body).value_or(JsonValue{});
             const std::string type = text_at(event, "type");
             if (type == "NodeRemoved") period.cause = UnknownCause::recovery;
-            if (std::ranges::count(written_by_old_restores, type) > 0) continue;
+            if (is_written_by_restores(type)) continue;
             period.from = time_at(event, "time").value_or(Timestamp::min());
             break;
         }
@@ -161,7 +161,7 @@ private:
                     was_always_recorded = type == "FormatRaised" && seq == after_start &&
                                           cell_text(member_at(event, "actor.kind")) == "system";
                 }
-                if (seq < api_.details_from()) continue;
+                if (seq < requests_from()) continue;
                 if (seq <= source_.seq) unknown_.requests_since = time_at(event, "time");
                 unknown_.has_all_requests = was_always_recorded && seq == period.seq;
                 return ListStep::stop;
@@ -172,7 +172,7 @@ private:
         if (source_.caller.has_newest_filters ||
             api_.get("/v1/events?type=RequestAnswered&limit=1").status != 400) {
             TRY(api_.each_page("/v1/events", types, take));
-            unknown_.has_removed_requests = api_.details_from() > 0;
+            unknown_.has_removed_requests = requests_from() > 0;
         }
         if (!was_always_recorded) unknown_.add(std::move(period));
         return {};

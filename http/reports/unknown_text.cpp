@@ -98,7 +98,8 @@ unsigned facts_in_question(const UnknownPeriod& period, const UnknownPeriods& un
 // Released programs compare these texts.
 std::string released_remark(const UnknownPeriods& unknown, const ReportSource& source,
                             Report report) {
-    if (report == Report::access_log && unknown.reads_from() > 0) {
+    if (report == Report::access_log && unknown.reads_from() > 0 &&
+        source.seq >= source.caller.archived.end) {
         return "reads from before event " + std::to_string(unknown.reads_from()) +
                " were removed by the retention rule, and are missing here";
     }

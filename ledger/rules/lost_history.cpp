@@ -57,7 +57,12 @@ std::optional<LostHistory> lost_history_in(const Event& event) {
 }
 
 std::string to_text(const LostHistory& lost) {
-    std::string text = "event " + std::to_string(lost.seq) + " records a ";
+    std::string text = "event " + std::to_string(lost.seq);
+    if (lost.until == Timestamp::max()) {
+        return text + " shows a restore or recovery that has no record of its own; anything from " +
+               to_rfc3339(lost.from) + " to the next start may be missing";
+    }
+    text += " records a ";
     text += to_text(lost.cause);
     if (lost.cause == LossCause::restore)
         text += " from the backup of " + to_rfc3339(lost.backup_made);

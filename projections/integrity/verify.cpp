@@ -131,6 +131,7 @@ Result<void, std::string> LedgerCheck::check_contents(std::string_view leaf) {
         TRY(statements_.add(leaf, links_, rows_));
     }
     if (links_.stream.kind != StreamKind::ledger) {
+        losses_.skip(links_.seq, links_.time);
         if (adds_up && leaf_states_sums(leaf)) return std::string("is in the wrong stream");
         return {};
     }
@@ -139,7 +140,7 @@ Result<void, std::string> LedgerCheck::check_contents(std::string_view leaf) {
     if (!event) return {};
     if (const auto* rotated = std::get_if<LogKeyRotated>(&event->body))
         rotations_.push_back({links_.seq, rotated->before, rotated->after});
-    if (const auto lost = lost_history_in(*event)) losses_.push_back(*lost);
+    losses_.add(*event);
     if (!adds_up) return {};
     TRY(summaries_.add(*event));
     return statements_.add(*event);
@@ -176,8 +177,8 @@ Result<void, Flaw> LedgerCheck::compare_published() {
 // Anybody who can write the files can append a record that nobody has signed.
 std::string LedgerCheck::signed_restores_before(std::uint64_t size) const {
     if (tree_.size() < own_.size) return {};
-    const auto end = std::ranges::lower_bound(losses_, own_.size, {}, &LostHistory::seq);
-    return restores_before({losses_.begin(), end}, size);
+    const auto end = std::ranges::lower_bound(losses_.found(), own_.size, {}, &LostHistory::seq);
+    return restores_before({losses_.found().begin(), end}, size);
 }
 
 Result<void, Flaw> LedgerCheck::finish() {
@@ -206,7 +207,7 @@ Verification LedgerCheck::verdict(const Result<void, Flaw>& status) const {
             .erased_events = erased_events(),
             .outdated_seals = outdated_,
             .rotations = rotations_,
-            .losses = losses_,
+            .losses = losses_.found(),
             .statements = statements_.found(),
             .daily_sums = summaries_.found()};
 }

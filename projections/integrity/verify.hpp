@@ -13,6 +13,7 @@
 #include "projections/integrity/erasures.hpp"
 #include "projections/integrity/feed_check.hpp"
 #include "projections/integrity/lean_check.hpp"
+#include "projections/integrity/loss_finder.hpp"
 #include "projections/integrity/lost_totals.hpp"
 #include "projections/integrity/outdated_seals.hpp"
 #include "projections/integrity/removals.hpp"
@@ -95,7 +96,7 @@ private:
     TreeHead own_{};
     // The size of the first other tree that differs. A later event may record a restore.
     std::optional<std::uint64_t> forked_;
-    std::vector<LostHistory> losses_;
+    LossFinder losses_;
     bool recomputes_sums_ = false;
     StatementCheck statements_;
     SummaryCheck summaries_;

@@ -24,6 +24,7 @@ struct Story {
         add_member(event, "seq", json_number(seq++));
         add_member(event, "type", json_text(type));
         add_member(event, "time", json_time(hour(at)));
+        add_member(event, "workspace", json_text("a"));
         add_member(event, "requestId", json_text(id));
         add_member(event, "data", parse_answer("{" + data + "}").value());
         unknown.take(event);
@@ -81,15 +82,17 @@ TEST_CASE("a crash loses an hour of repeats, but none from before its run") {
 
 TEST_CASE("a title covers any number of periods in a short text") {
     Story story;
+    story.start(1, 0);
     for (int i = 0; i < 90; ++i) story.gap("7", i, i + 1);
     const std::string text = unknown_text(story.of(Report::inventory));
     CHECK(text.starts_with("crash (86 periods): checks may be missing from " + to_rfc3339(hour(0)) +
-                           " until " + to_rfc3339(hour(86)) + "; crash (event 86)"));
+                           " until " + to_rfc3339(hour(86)) + "; crash (event 87)"));
     CHECK(std::ranges::count(text, ';') == 4);
 }
 
 TEST_CASE("an edge leaves only its own workspaces unknown") {
     Story story;
+    story.add("WorkspaceCreated", 0, R"("onStale":"serve")");
     story.add("EdgeGroupSet", 0, R"("groupId":"g","workspaces":["a"])");
     story.add("EdgeStarted", 1, R"("groupId":"g","edge":"9")");
     story.gap("9", 2, 3);
@@ -100,6 +103,32 @@ TEST_CASE("an edge leaves only its own workspaces unknown") {
     story.unknown.hear_edge("9", story.source.time);
     REQUIRE(story.of(Report::unknown).size() == 1);
     CHECK(story.of(Report::unknown)[0].cause == UnknownCause::edge_gap);
+}
+
+TEST_CASE("an idle edge that answers only with a lease is no loss, but keeps its column") {
+    Story story;
+    story.add("EdgeGroupSet", 0, R"("groupId":"g","workspaces":["a"])");
+    story.add("EdgeStarted", 1, R"("groupId":"g","edge":"9")");
+    story.unknown.finish(hour(100), {});
+    CHECK(story.unknown.all().empty());
+    CHECK(story.unknown.after("a", hour(1)).contains("edge_silent"));
+    CHECK(story.unknown.after("a", hour(0)).empty());
+    CHECK(story.unknown.after("b", hour(1)).empty());
+}
+
+TEST_CASE("a row finds a long gap behind shorter ones, and a dropped edge while it may answer") {
+    Story story;
+    story.add("WorkspaceCreated", 0, R"("onStale":"serve","staleFor":"2h")");
+    story.add("EdgeGroupSet", 0, R"("groupId":"g","workspaces":["a"])");
+    story.add("EdgeStarted", 1, R"("groupId":"g","edge":"9")");
+    for (const int until : {8, 3, 4}) story.gap("9", 2, until);
+    story.add("EdgeStopped", 10, R"("edge":"9","clean":false)");
+    story.unknown.finish(hour(100), {});
+    for (int at = 0; at < 14; ++at) {
+        const UnknownReasons reasons = story.unknown.after("a", hour(at));
+        CHECK(reasons.contains("usage_gap") == (at < 8));
+        CHECK(reasons.contains("edge_silent") == (at == 10 || at == 11));
+    }
 }
 
 TEST_CASE("retention touches only the reports that need what it removed") {

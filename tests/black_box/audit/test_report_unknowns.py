@@ -85,6 +85,13 @@ class AfterALaterCrash(RevocationSteps, ReportCase, MovedClockCase):
 
 
 class WithAnEdge(RevocationSteps, StandInCase, ReportCase):
+    def test_an_idle_edge_is_an_unknown_period_only_where_it_may_answer_stale(self) -> None:
+        strict = self.workspace()
+        self.edge(self.group(strict, self.slug))
+        for workspace, causes in ((strict, []), (self.slug, ["edge_silent"])):
+            items = self.items("unknown", "--workspace", workspace, "--as-of", "+1h")
+            self.assertEqual([item["cause"] for item in items], causes)
+
     def test_a_silent_edge_leaves_its_workspaces_unknown_until_it_reports(self):
         reporter, elsewhere = self.stand_in(), self.key(self.workspace())
         revoked = self.revoke(self.customer)

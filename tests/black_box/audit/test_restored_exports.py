@@ -23,10 +23,25 @@ class RestoredExports(BackupCase):
             self.assertEqual(result.returncode, code, result)
             self.assertEqual(RECORD in result.stdout + result.stderr, is_named, result)
 
+    def test_a_separate_ledger_names_its_restore_once_before_and_after_its_start(self) -> None:
+        backup, data = self.place("earlier-backup"), self.place("separate")
+        self.take(backup)
+        self.restore(backup, data, "--until", 3)
+        for words in ("shows a restore or recovery that has no record", RECORD):
+            if words == RECORD:
+                self.serve(data).stop()
+            export = self.place(words.split()[0])
+            self.succeeds("audit", "export", "--data", data, "--format", "tiles", "--to", export)
+            for result in (run_script(export), run_program("audit", "verify", "--file", export)):
+                self.assertEqual(result.returncode, 0, result)
+                self.assertEqual(result.stdout.count("lost history: "), 1, result)
+                self.assertIn(words, result.stdout)
+
     def test_only_a_signed_restore_before_the_checkpoint_is_named(self) -> None:
         backup, data, export = map(self.place, ("backup", "restored", "export"))
         self.server.stop()
         self.succeeds("backup", "--data", self.server.data, "--to", backup)
+        self.server.start()
         self.restore(backup, data, "--log-key", self.log_key)
         self.serve(data).stop()
         self.succeeds("audit", "export", "--data", data, "--format", "tiles", "--to", export)

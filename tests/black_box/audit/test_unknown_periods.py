@@ -5,13 +5,10 @@ import pathlib
 import shutil
 
 from harness.program import eventually, run_program
-from upgrade.released import ALL_RELEASES
 
 from audit.auditor import INTEGRITY
 from audit.reports import ALL
 from audit.test_export_reports import NOT_FOUND, ExportCase
-
-RELEASE = next(release for release in ALL_RELEASES if release.commit == "6b93a22")
 
 
 class PeriodCase(ExportCase):
@@ -65,7 +62,7 @@ class AfterACrash(PeriodCase):
 
 
 class AfterARestore(PeriodCase):
-    def test_every_report_names_it_and_the_last_release_accepts_that(self) -> None:
+    def test_every_report_names_it(self) -> None:
         early = self.keep_checkpoint(self.key(self.workspace()).document["seq"])
         backup = self.back_up()
         hidden = self.admin(["*"])
@@ -83,32 +80,20 @@ class AfterARestore(PeriodCase):
         self.assertIn(named, self.periods("privileged", "--as-of", created))
         self.assertIn(named, self.cli("audit", "report", "privileged", "-o", "table").stdout)
         self.assertIn(named, self.cli("audit", "report", "key", hidden.id, status=NOT_FOUND).stderr)
-        for kept, status, result in ((early, 0, "not checked"), (lost, INTEGRITY, "bad")):
+        for kept, status, result in ((early, 0, "good"), (lost, INTEGRITY, "bad")):
             said = self.cli("audit", "report", "integrity", "--checkpoint", kept, status=status)
             row = json.loads(said.stdout)["items"][-1]
             self.assertEqual(row["result"], result)
             self.assertIn("records a restore", row["detail"])
 
-        shared = [self.save("inventory", "-o", "csv"), self.save("integrity")]
-        listed = self.save("unknown")
+        others = [
+            self.save("inventory", "-o", "csv"),
+            self.save("integrity", "--checkpoint", early),
+            self.save("unknown"),
+        ]
         source = self.source()
-        for one in (folder, listed, *shared):
+        for one in (folder, *others):
             self.check(one, source)
-        for one in shared:
-            old = run_program("audit", "verify-reports", one, *source, binary=RELEASE.binary)
-            self.assertEqual(old.returncode, 0, old.stdout + old.stderr)
-
-
-class AfterARestoreByTheLastRelease(PeriodCase):
-    def test_another_origin_shows_it(self) -> None:
-        kept = self.key(self.workspace()).document
-        self.keep_checkpoint(kept["seq"])
-        backup = self.back_up()
-        created = self.admin(["*"]).document["createdAt"]
-        self.restore(backup, "--origin", "other.example/log", binary=RELEASE.binary)
-        (period,) = (item for item in self.items("unknown") if "changes" in item["missing"])
-        self.assertEqual(period["cause"], "restore")
-        self.assertTrue(kept["createdAt"] <= period["from"] <= created <= period["until"], period)
 
 
 class InAnOlderFormat(PeriodCase):

@@ -1,6 +1,7 @@
 """Every way back to a backup leaves an event that names it and the period that may be lost."""
 
 import pathlib
+import re
 import shutil
 import struct
 import time
@@ -95,6 +96,15 @@ class RestoreRecord(BackupCase):
             self.serve(data).stop()
             self.assert_recorded(data, kept)
             self.assertNotIn(note, meta("scan"))
+
+    def test_a_later_date_in_the_manifest_does_not_shorten_the_period(self) -> None:
+        backup, data = shutil.copytree(self.backup, self.place("edited")), self.place("data")
+        manifest, date = backup / "manifest", "2099-01-01T00:00:00.000Z"
+        manifest.write_text(re.sub("# made .*", f"# made {date}", manifest.read_text()))
+        self.restore(backup, data, "--log-key", self.log_key)
+        self.serve(data).stop()
+        (gap,) = (event["data"] for event in stored_events(data) if "keptEvents" in event["data"])
+        self.assertEqual((gap["from"], gap["backup"]["made"]), (self.kept[-1]["time"], date))
 
     def test_a_second_restore_keeps_the_first(self) -> None:
         first, kept = self.place("first"), len(self.kept)

@@ -255,7 +255,7 @@ MayFail Restoration::note_restore() const {
         // An earlier loss among the kept events must not vanish with its row or its record.
         std::vector<LostHistory> earlier = pending_losses(*source_.log);
         for (const LostHistory& lost : losses_)
-            if (lost.seq >= events_) earlier.push_back(lost);
+            if (lost.seq >= events_ && lost.until != Timestamp::max()) earlier.push_back(lost);
         for (const LostHistory& lost : earlier)
             if (lost.kept < events_) TRY(or_failure(note_loss(*log, lost)));
     }
