@@ -59,6 +59,18 @@ bool admits_the_same(const SsoSettings& one, const SsoSettings& other) {
            one.subject_claim == other.subject_claim && one.require == other.require;
 }
 
+// Whether the rule is neither an old one, nor what is left of one that the edit narrowed.
+bool is_added_role(const std::vector<RoleRule>& before, const std::vector<RoleRule>& after,
+                   const RoleRule& rule) {
+    const auto is_required = [&](const ClaimRule& claim) {
+        return std::ranges::count(rule.claims, claim) > 0;
+    };
+    return std::ranges::none_of(before, [&](const RoleRule& old) {
+        return old == rule || (std::ranges::count(after, old) == 0 &&
+                               std::ranges::all_of(old.claims, is_required));
+    });
+}
+
 }  // namespace
 
 Descendant key_descendant(const KeyState& key, const Exposure& exposure, bool is_old_token) {
@@ -199,8 +211,9 @@ void DescendantSearch::look_at_sign_on(std::uint64_t seq, const std::optional<Ss
         const bool is_same = before && admits_the_same(*before, *sso);
         for (const RoleRule& rule : sso->roles) {
             const bool is_new = !is_same || std::ranges::count(before->roles, rule) == 0;
-            if (is_new && std::ranges::count(traces, rule, &RuleTrace::rule) == 0)
-                traces.push_back({rule, exposure->by});
+            if (!is_new || std::ranges::count(traces, rule, &RuleTrace::rule) > 0) continue;
+            traces.push_back({rule, exposure->by});
+            if (is_added_role(roles_before_[seq], sso->roles, rule)) traces.back().added_seq = seq;
         }
     }
     if (!traces.empty() || !rules_.empty()) rules_[seq] = std::move(traces);
@@ -218,9 +231,9 @@ std::optional<Exposure> DescendantSearch::admission_of(const KeyId& person) {
         const auto later = rules_.upper_bound(event.envelope.seq);
         if ((!created && !scoped) || later == rules_.begin()) continue;
         if (principal_of(records, event.envelope.actor) != person) continue;
-        for (const auto& [rule, by] : std::prev(later)->second) {
-            if (rule.scopes == (created ? created->scopes : scoped->after))
-                return Exposure{"admitted", by, {event.envelope.seq, event.envelope.time}};
+        for (const RuleTrace& trace : std::prev(later)->second) {
+            if (trace.rule.scopes == (created ? created->scopes : scoped->after))
+                return Exposure{"admitted", trace.by, {event.envelope.seq, event.envelope.time}};
         }
     }
     return {};
@@ -329,11 +342,15 @@ std::vector<Descendant> DescendantSearch::found() const {
 
 std::vector<Descendant> DescendantSearch::written_rules() const {
     std::vector<Descendant> all;
+    const auto traces = rules_.empty() ? std::vector<RuleTrace>() : rules_.rbegin()->second;
     for (std::size_t i = 0; sso_ && i < sso_->roles.size(); ++i) {
         const RoleRule& rule = sso_->roles[i];
         // An edit doesn't count if it only moved the rule, or if somebody has undone it.
         const auto edit = std::ranges::find_if(identity_edits_, [&](const Descendant& one) {
             const std::uint64_t seq = one.exposure.at.seq;
+            // A rule that was added beside a wider one widened nothing, but can outlast that one.
+            for (const RuleTrace& trace : traces)
+                if (trace.added_seq == seq && trace.rule == rule) return true;
             return authors_.edits_of_role(i).contains(seq) &&
                    std::ranges::count(roles_before_.at(seq), rule) == 0;
         });

@@ -98,6 +98,7 @@ private:
     struct RuleTrace {
         RoleRule rule;
         KeyId by;  // the holder who added it, or changed whom it applies to
+        std::optional<std::uint64_t> added_seq{};  // unless it took the place of another rule
     };
 
     std::optional<Event> read(std::uint64_t seq);

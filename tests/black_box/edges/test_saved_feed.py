@@ -242,12 +242,18 @@ class Erasures(SavedFeedCase):
         self.key(self.slug, owner="mary-new")
         for erasure in (early, once_finished(early), erase("mary-elsewhere"), erase("mary-new")):
             self.assertNotIn("feedCopies", erasure)
+        caller = {"KEYLEDGER_URL": self.wire.url, "KEYLEDGER_TOKEN": self.server.root_token}
+        line = f"({group.id}) have stopped: if they had a --feed-copy, delete it"
+        dry_run = "erase", "--owner", "mary-late", "--dry-run", "-o", "table"
+        self.assertIn(line, run_program(*dry_run, environment=caller).stdout)
         preview, late = erase("mary-late", "?preview=true"), erase("mary-late")
         self.assertLess(self.root.delete(f"/v1/edge-groups/{group.id}").status, 300)
         for erasure in (preview, late, once_finished(late)):
             self.assertIn("feed_copies", erasure["notErased"])
             self.assertEqual([one["groupId"] for one in erasure["feedCopies"]], [group.id])
         self.assertIn(b"mary-late", self.copy.read_bytes())
+        listed = run_program("erasures", "list", environment=caller)
+        self.assertEqual((listed.returncode, listed.stderr.count(line)), (0, 1), listed)
 
     def test_an_erasure_waits_for_a_copy_that_cannot_be_replaced(self):
         self.key(self.slug, owner="alan-turing")

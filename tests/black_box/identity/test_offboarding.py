@@ -292,6 +292,55 @@ class Grants(LeaverCase):
         self.configure()
         self.assertEqual(self.preview(endRules=True), [])
 
+    def test_a_rule_that_she_added_beside_a_wider_one_is_hers_but_not_one_that_she_narrowed(self):
+        added = {"claims": {"groups": "support", "team": "hers"}, "role": "support"}
+        narrowed = {"claims": {"groups": "admins", "team": "it"}, "role": "administrator"}
+        self.write_rules(narrowed, ROLES[1], added)
+        self.configure(roles=[narrowed, added])
+        self.expect(self.offboard(self.leaver, endRules=True))
+        self.assertEqual(self.groups(), ["admins"])
+
+    def test_the_command_says_what_its_flags_have_not_ended(self):
+        _, key = self.admin_by(self.root, ["keys:read"])
+        self.write_rules(role_for("friends", "administrator"), *ROLES)
+        friend, _ = self.sign_in(groups=["friends"])
+        self.expect(friend.put(f"/v1/keys/{key}/scopes", {"scopes": ["*"]}))
+        command = ("keys", "offboard", self.leaver, "--customer-keys", "keep", "--yes")
+        self.assertNotIn("marked review", self.cli(*command).stderr)
+        self.assertIn("marked review", self.cli(*command, "--end-widened", "--end-rules").stderr)
+        self.assertEqual(self.status(key), "active")
+
+    def test_a_repeat_finishes_an_abandoned_run_and_then_signs_nobody_out(self):
+        _, key = self.admin_by(self.root, ["keys:read"])
+        self.widen(key)
+        self.write_rules(*ROLES, role_for("audit", "auditor"))
+        slug = self.workspace()
+        for _ in range(2):
+            self.expect(self.ada.post(f"/v1/keys/{self.key(slug).id}:rotate", {}))
+        body = {"customerKeys": "revoke", "endRules": True, "endWidened": True}
+        path, once = f"/v1/keys/{self.leaver}:offboard", {"Idempotency-Key": self.login}
+        bound = self.admin(["*"], resource={"kind": "workspace", "id": slug})
+        self.problem(self.server.client(bound.token).post(path, body), 403)
+        self.expect(self.root.post(path + "?limit=1", body, headers=once))
+        self.assertEqual((self.status(key), self.groups()[-1]), ("revoked", "audit"))
+        self.expect(self.root.post(path, body, headers=once))
+        self.assertEqual(self.groups(), ["admins", "support"])
+        person, _ = self.sign_in()
+        self.expect(self.root.post(path, body, headers=once))
+        self.assertTrue(self.works(person))
+
+    def test_a_widened_person_or_workload_loses_its_session_and_gets_no_other(self):
+        self.expect(self.invite(), 201)
+        person, person_id = self.sign_in()
+        workload = self.expect(self.add_workload(), 201)["id"]
+        self.widen(person_id)
+        self.widen(workload)
+        sessions = person, self.sign_in()[0], self.exchange(workload)
+        self.expect(self.offboard(self.leaver, endWidened=True))
+        self.assertFalse(any(map(self.works, sessions)))
+        self.refused(self.try_sign_in(), 403, "person_blocked")
+        self.assertNotEqual(self.provider.exchange(self.anonymous, workload).status, 200)
+
     def test_a_person_is_signed_out_only_after_the_last_page(self):
         self.write_rules(*ROLES, role_for("audit", "auditor"))
         slug = self.workspace()

@@ -78,7 +78,7 @@ ExitCode run_keys_offboard(Api& api) {
     }
     ItemStream output(api.list_format(), descendant_columns);
     std::string cursor;
-    bool leaves_rule = false;
+    bool leaves_rule = false, needs_review = false;
     do {
         const auto page =
             api.understand(api.ask(call(query + "&cursor=" + url_encoded(cursor))), {"items"});
@@ -86,11 +86,16 @@ ExitCode run_keys_offboard(Api& api) {
         if (!page || !output.show(items_at(*page, "items")))
             return api.fail("offboarding is not finished; --dry-run shows what is left",
                             page ? ExitCode::error : page.error());
-        for (const JsonValue& item : items_at(*page, "items"))
+        for (const JsonValue& item : items_at(*page, "items")) {
             leaves_rule = leaves_rule || text_at(item, "why") == "would_widen";
+            needs_review = needs_review || text_at(item, "action") == "review";
+        }
         cursor = text_at(*page, "nextCursor");
     } while (!cursor.empty());
     if (!output.end()) return ExitCode::error;
+    if (needs_review && (line.has("end-widened") || line.has("end-rules")))
+        api.fail("warning: offboarding doesn't end what is marked review; go through those rows",
+                 ExitCode::success);
     if (!leaves_rule) return ExitCode::success;
     return api.fail(std::string(is_preview ? "warning: " : "the rest has ended, but ") +
                         "the rules marked would_widen stay, because removing them could give "
