@@ -31,16 +31,13 @@ else()
     string(JOIN "$<SEMICOLON>" portal_bundle ${make_bundle} ${web}/portal.tsx)
     set(portal_commands COMMAND ${CMAKE_COMMAND} -DBUNDLE=${portal_bundle} ${shortened})
     set(portal_scripts ${bundle}/portal.js)
-    # console.tsx imports start.tsx, so their shared chunk is everything that start.tsx needs. Inline
-    # scripts can't import each other: the first sets a global, which the second gets from `require`.
+    # console.tsx imports start.tsx, so their shared chunk is everything that start.tsx needs.
     string(JOIN "$<SEMICOLON>" split_bundle ${make_bundle} ${web}/console.tsx ${web}/start.tsx
         --splitting --format=esm --chunk-names=shared)
     set(console_commands
-        COMMAND ${CMAKE_COMMAND} -DBUNDLE=${split_bundle} ${shortened}
-        COMMAND ${esbuild} ${bundle}/shared.js --format=iife --outfile=${bundle}/first.js
-                --global-name=firstScript "--banner:js='use strict'"
-        COMMAND ${esbuild} ${bundle}/console.js --format=iife --outfile=${bundle}/second.js
-                "--banner:js='use strict'$<SEMICOLON>const require=()=>firstScript$<SEMICOLON>")
+        COMMAND ${CMAKE_COMMAND} -DBUNDLE=${split_bundle} -DSHORT_NAMES=${bundle}/names.json
+                ${shortened}
+        COMMAND ${CMAKE_COMMAND} -DFOLDER=${bundle} -P ${CMAKE_CURRENT_SOURCE_DIR}/link_console.cmake)
     set(console_scripts ${bundle}/first.js ${bundle}/second.js)
 
     foreach(page console portal)
@@ -50,7 +47,8 @@ else()
             ${${page}_commands}
             COMMAND pack_console ${page}_document ${source}
                     ${web}/${page}.html ${bundle}/${page}.css ${${page}_scripts}
-            DEPENDS pack_console bundle_console.cmake web/${page}.html ${web_sources}
+            DEPENDS pack_console bundle_console.cmake link_console.cmake web/${page}.html
+                    ${web_sources}
             VERBATIM)
         set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
         target_sources(http_console PRIVATE ${source})

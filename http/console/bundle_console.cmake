@@ -27,6 +27,28 @@ foreach(source ${sources} ${libraries})
 endforeach()
 
 list(REMOVE_ITEM names ${used})
+
+# Texts that are defined together are used together, so names in that order compress better than
+# esbuild's, which go by frequency. They reach esbuild in the file SHORT_NAMES. No text's own name
+# begins with a capital, so none collides. If they run out, esbuild names the rest.
+if(SHORT_NAMES)
+    string(REGEX MATCHALL "." capitals "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
+    string(TOLOWER "${capitals}" small_letters)
+    foreach(first ${capitals})
+        foreach(second ${small_letters} ${capitals})
+            list(APPEND short_names ${first}${second})
+        endforeach()
+    endforeach()
+    foreach(name short IN ZIP_LISTS names short_names)
+        if(DEFINED name AND DEFINED short)
+            list(APPEND members "\"${name}\":\"${short}\"")
+        endif()
+    endforeach()
+    list(JOIN members "," members)
+    file(WRITE ${SHORT_NAMES} "{${members}}")
+    list(APPEND BUNDLE --mangle-cache=${SHORT_NAMES})
+endif()
+
 # Private fields of react-dom, which no API or browser has.
 list(APPEND names "memoized(State|Props)" stateNode updateQueue "pending(Props|Context)"
     "[a-z]+Lanes?" containerInfo subtreeFlags cachePool pooledCache "base(State|Queue)"

@@ -3,6 +3,7 @@
 import secrets
 
 from browser_case import expect
+from harness.light_edge import LightEdge, make_group
 from harness.program import eventually
 from job_case import PHONE, JobCase
 from playwright.sync_api import Page
@@ -33,6 +34,21 @@ class Formats(JobCase):
         page.get_by_role("button", name="Erase permanently").click()
         expect(page.get_by_role("list", name="Nodes")).to_be_visible()
         eventually(lambda: self.root.get("/v1/cluster").json["format"] == 4)
+
+
+class FeedCopies(JobCase):
+    def test_an_erasure_names_the_group_whose_edges_have_stopped(self) -> None:
+        self.key(owner="ada@example.com")
+        edge = LightEdge(self.server, make_group(self.server, "us-east", ["hostreach"], ["owner"]))
+        self.addCleanup(edge.close)
+        edge.start()
+        edge.stop()
+        page = self.signed_in("#/data")
+        preview_erasure(page)
+        expect(page.get_by_role("dialog")).to_contain_text("the --feed-copy of stopped edges")
+        page.get_by_role("button", name="Erase permanently").click()
+        group = page.get_by_role("listitem").filter(has_text="us-east")
+        expect(group).to_contain_text("Delete its --feed-copy")
 
 
 class Privacy(JobCase):

@@ -2,19 +2,24 @@
 
 import csv
 import json
+import re
 import shlex
+import time
 import zipfile
 
-from browser_case import expect
+from browser_case import console_of, expect
 from job_case import JobCase
 from sign_on_case import SignOnCase, button, long_only
 
 # isort: split
 from audit.auditor import run_script
 from audit.reports import ALL
+from harness.moved_clock import DAY, ServerClock
+from harness.program import Server, eventually, run_program
 from reviews.review_steps import ReviewSteps
 
 AUDITOR = ["events:read", "keys:read", "workspaces:read"]
+MERGED = "crash (3 periods): counts of reads are minimums from the start until now"
 
 
 def rows_of(table: str) -> list[dict]:
@@ -65,6 +70,7 @@ class Auditor(JobCase):
             (history, {"proof": {"withUses": False}}, "too many checks"),
             ("access-log", {"remark": "reads were removed"}, "Retention has removed some reads"),
             ("privileged", {"title": "Who. Unknown: restore (event 9)"}, "restore (event 9)"),
+            ("privileged", {"title": f"Who. Unknown: {MERGED}"}, f"Server {MERGED}."),
             ("privileged", {"title": "Who. Unknown: not_visible: changes"}, "from one workspace"),
             (history, {"proof": removed}, "lacks 7 checks before event 90"),
         ):
@@ -104,6 +110,68 @@ class Auditor(JobCase):
             with page.expect_download() as saved:
                 button(page, label).click()
             self.assertIn("KeyRevoked", saved.value.path().read_text(encoding))
+        self.assert_quiet()
+
+
+class LastingLedger(JobCase):
+    """Unlike that of `serve --dev`, its ledger can be restored."""
+
+    @classmethod
+    def start(cls) -> None:
+        cls.server = Server()
+        cls.addClassCleanup(cls.server.close)
+        cls.clock = ServerClock(cls.server, time.time() - 45 * DAY)
+        cls.server.environment = cls.clock.environment
+        cls.server.init(cls.clock.environment)
+        cls.serve()
+        cls.addClassCleanup(cls.server.stop)
+
+    @classmethod
+    def serve(cls) -> None:
+        cls.server.start()
+        cls.root, cls.url = cls.server.client(cls.server.root_token), console_of(cls.server)
+
+    def restore(self) -> None:
+        server, backup = self.server, self.server.directory / "backup"
+        url = self.url.removesuffix("/console/")
+        caller = {"KEYLEDGER_URL": url, "KEYLEDGER_TOKEN": server.root_token}
+        self.assertEqual(run_program("backup", "--to", backup, environment=caller).returncode, 0)
+        server.stop()
+        key, server.data = server.data / "log.key", server.directory / "restored"
+        restored = run_program("restore", "--from", backup, "--data", server.data, "--log-key", key)
+        self.assertEqual(restored.returncode, 0, restored)
+        self.serve()
+
+    def test_final_statements_warn_of_a_restore_and_lead_to_the_unknown_periods(self) -> None:
+        shop = {"slug": "shop", "name": "Shop", "prefix": "shop"}
+        live = {"name": "live", "tag": "live"}
+        ada = "/v1/workspaces/shop/customers/ada"
+        for answer in (
+            self.root.post("/v1/workspaces", shop | {"environments": [live]}),
+            self.root.put(ada, {}),
+            self.root.post(f"{ada}:charge", {"cost": 1234}),
+        ):
+            self.assertLess(answer.status, 300, answer.body)
+        self.clock.move(-self.clock.ahead)
+        eventually(lambda: self.root.get("/v1/reports/statements").json["items"])
+        self.restore()
+        page = self.signed_in("#/reports")
+        page.get_by_role("link", name="Final statements").click()
+        expect(page.get_by_role("row", name="1,234")).to_contain_text("ada")
+        period = r"Restore from a backup \(event \d+\): changes, checks may be missing from \d+ "
+        expect(page.get_by_role("note")).to_contain_text(re.compile(period))
+        with page.expect_download() as saved:
+            button(page, "Download CSV").click()
+        self.assertEqual(rows_of(saved.value.path().read_text())[0]["total"], "1234")
+        self.assert_presentable(
+            page,
+            "report-statements",
+            lambda phone: expect(phone.get_by_role("note")).to_contain_text("faltar cambios"),
+        )
+        page.get_by_role("link", name="Unknown periods").click()
+        row = page.get_by_role("row", name="Restore from a backup").filter(has_text="changes")
+        expect(row).to_contain_text("changes, checks, requests, reads")
+        self.assert_presentable(page, "report-unknown")
         self.assert_quiet()
 
 

@@ -2,7 +2,7 @@
 
 from browser_case import expect, navigate
 from harness.identity_provider import AUDIENCE, CLIENT_ID
-from sign_on_case import SPANISH_PHONE, SignOnCase, button, long_only
+from sign_on_case import ROLES, SPANISH_PHONE, SignOnCase, button, long_only
 
 
 class Team(SignOnCase):
@@ -127,6 +127,31 @@ class Team(SignOnCase):
         expect(page.get_by_role("dialog")).to_have_count(0)
         self.assertEqual(self.server.client(tokens["gateway"]).get("/v1/me").status, 401)
         self.assert_quiet()
+
+    def test_a_leavers_rules_are_removed_except_the_one_that_is_kept(self):
+        flo = self.server.client(self.provider.session(self.anonymous, "flo"))
+        added = [{"claims": {"groups": one}, "role": "auditor"} for one in ("audit", "friends")]
+        sso = self.document["sso"] | {"roles": [*ROLES, *added]}
+        self.succeeds(flo.put("/v1/identity", self.document | {"sso": sso}))
+        page = self.signed_on("#/team")
+        button(page, "Suspend… Flo").click()
+        page.get_by_label("End these too").check()
+        choice = page.get_by_label("Remove their sign-on rules")
+        # An older node refuses the choice, which must not take its checkbox away.
+        refusal = {"code": "invalid_request", "detail": "endRules: unknown"}
+        page.route("**/*:offboard?*", lambda to: to.fulfill(status=400, json=refusal), times=1)
+        choice.check()
+        expect(page.get_by_role("dialog").get_by_role("alert")).to_be_visible()
+        choice.uncheck()
+        choice.check()
+        expect(page.get_by_label("Rule: groups=friends -> auditor")).to_be_checked()
+        page.get_by_label("Rule: groups=audit -> auditor").uncheck()
+        page.get_by_label("Reason").fill("left")
+        self.assert_fits(page)
+        button(page, "Suspend access").click()
+        expect(page.get_by_role("button", name="Acme")).to_be_visible()
+        roles = self.root.get("/v1/identity").json["sso"]["roles"]
+        self.assertEqual([one["claims"]["groups"] for one in roles[len(ROLES) :]], ["audit"])
 
     @long_only
     def test_a_workload_is_created_and_its_trust_is_changed(self):

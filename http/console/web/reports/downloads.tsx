@@ -80,7 +80,7 @@ export function DownloadAll({ asked, period }: { asked: Asked; period: Asked }):
       // The first report settles the moment, so that all of them agree.
       const { report } = await read<{ report: Head }>(`reports/integrity${query(asked)}`, stop);
       const files: [string, Blob][] = [];
-      const lists = usableKinds().filter((kind) => !kind.hasSubject);
+      const lists = usableKinds().filter((kind) => !kind.hasSubject && !kind.isExtra);
       // This report has no table of its own, and a bound admin can't read it.
       const requests = session.value?.workspace ? [] : [{ name: 'requests', hasPeriod: true }];
       for (const { name, hasPeriod } of [...lists, ...requests]) {

@@ -16,6 +16,8 @@ export interface Kind {
   hasPeriod?: boolean;
   hasScope?: boolean;
   hasSubject?: boolean;
+  // Left out of "Download all", as it is of `audit report all`.
+  isExtra?: boolean;
 }
 
 const ofKeys = (name: ReportName, ...fields: FieldName[]): Kind => ({
@@ -75,6 +77,21 @@ const kinds: Kind[] = [
     hasSubject: true,
   },
   { name: 'integrity', group: 'proofs', fields: ['check', 'result', 'detail'], needs: [] },
+  {
+    name: 'statements',
+    group: 'proofs',
+    fields: ['customer', 'workspace', 'from', 'until', 'meter', 'total', 'totalFromCredits'],
+    needs: [],
+    hasPeriod: true,
+    isExtra: true,
+  },
+  {
+    name: 'unknown',
+    group: 'proofs',
+    fields: ['cause', 'from', 'until', 'missing', 'detail'],
+    needs: [],
+    isExtra: true,
+  },
 ];
 
 // The reports of a bound admin don't have to list the workspaces.

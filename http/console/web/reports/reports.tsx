@@ -42,12 +42,13 @@ function addressOf(name: string, query: URLSearchParams): string {
 
 const everywhere = '*';
 
-// Returns '' for all workspaces. Reports that are mainly about admins begin with all of them.
+// Returns '' for all workspaces. Reports that are about admins or the ledger begin with all of them.
 function useCovered(kind?: Kind): string {
   const [{ only }] = useFilter(noFilter);
   const current = useWorkspace()?.slug ?? '';
   if (only) return only === everywhere ? '' : only;
-  return !kind || ['privileged', 'access-log', 'integrity'].includes(kind.name) ? '' : current;
+  const ofAll = ['privileged', 'access-log', 'integrity', 'unknown'];
+  return !kind || ofAll.includes(kind.name) ? '' : current;
 }
 
 function Coverage({ only }: { only: string }): ReactElement | null {
@@ -109,7 +110,7 @@ function OfLedger({ kind, query }: Properties): ReactElement {
   return (
     <>
       <FilterBar>
-        {kind.group !== 'proofs' && <Coverage only={only} />}
+        {kind.name !== 'integrity' && <Coverage only={only} />}
         {kind.hasScope && <ScopeChoice only={only} />}
         {kind.hasPeriod && <DateRange value={period} onChange={change} />}
         {kind.age && (

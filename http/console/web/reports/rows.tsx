@@ -20,10 +20,12 @@ import { capital, clock, common, date, exact, number } from '../text/formats';
 import type { Key, LedgerEvent } from '../types';
 import type { FieldName, Kind } from './kinds';
 import { useReport, type Asked, type Head, type Row } from './source';
+import { UnknownPeriods, unknownWords } from './unknown';
 
 const step = 50;
-const isTime = (field: string): boolean => /At$|^(time|from|to|since|latestExpiry)$/.test(field);
-const isNumber = (field: string): boolean => /Days$|After$|^count$/.test(field);
+const isTime = (field: string): boolean =>
+  /At$|^(time|from|to|until|since|latestExpiry)$/.test(field);
+const isNumber = (field: string): boolean => /Days$|After$|^count$|^total/.test(field);
 const verdictLooks: Record<string, string> = {
   good: 'active',
   true: 'active',
@@ -55,6 +57,7 @@ export function cellOf(row: Row, field: FieldName, asOf?: Head['asOf']): ReactNo
     return text.reportOngoing;
   }
   if (isTime(field)) {
+    if (row.cause && !words) return capital(unknownWords(field === 'from' ? 'the start' : 'now'));
     if (Number.isNaN(Date.parse(words))) return words || capital(common().never);
     return (
       <time dateTime={words} title={exact(words)}>
@@ -73,6 +76,11 @@ export function cellOf(row: Row, field: FieldName, asOf?: Head['asOf']): ReactNo
     case 'owner':
       if (row.workspace === 'system' && /^key_\w{26}$/.test(words)) return <KeyLink id={words} />;
       return words;
+    case 'customer':
+      return <KeyLink id={words} />;
+    case 'cause':
+    case 'missing':
+      return unknownWords(words);
     case 'actor':
       return <Who {...(row as unknown as LedgerEvent)} />;
     case 'reason':
@@ -132,9 +140,8 @@ function AllFields({ row }: { row: Row }): ReactElement {
   );
 }
 
-function gapsOf(kind: Kind, { title, remark, proof }: Head = {}): string[] {
-  const periods = title?.split('. Unknown: ')[1]?.split('; ') ?? [];
-  const gaps = periods.map((one) => (one.startsWith('not_visible') ? text.reportLacksGaps : one));
+function gapsOf(kind: Kind, { remark, proof }: Head = {}): string[] {
+  const gaps: string[] = [];
   if (remark && kind.name === 'access-log') gaps.push(text.reportLacksReads);
   if (proof?.withUses === false) gaps.push(text.reportLacksChecks);
   if (proof?.removed?.checks) {
@@ -175,6 +182,7 @@ export function Rows({ kind, asked }: { kind: Kind; asked: Asked }): ReactElemen
       {head?.asOf && (
         <p className="muted">{text.reportAsOf(number(head.asOf.seq), exact(head.asOf.time))}</p>
       )}
+      <UnknownPeriods title={head?.title} />
       {gapsOf(kind, head).map((gap) => (
         <Warning key={gap}>{gap}</Warning>
       ))}

@@ -66,17 +66,20 @@ export function useOffboarding(item: Key, { write }: Writing): Offboarding {
   };
   const has = (kind: Descendant['kind']): boolean => items.some((one) => one.kind === kind);
   const hasCustomers = nextCursor !== null || has('customer_key');
+  // If the preview is refused because of a choice, its checkbox must stay to take it back.
+  const offersWidened = endWidened || has('widening');
+  const offersRules = endRules || has('identity_edit');
   const descendants = (
     <>
       <Trouble problem={preview.problem} again={preview.again} />
-      {(items.length > 0 || hasCustomers) && (
+      {(items.length > 0 || hasCustomers || endWidened || endRules) && (
         <fieldset className="stack close">
           <legend>{text.offboardLeft}</legend>
           {items.map(row)}
           {nextCursor && <p>…</p>}
           {box(text.offboardEnd, endsAll, setEndsAll)}
-          {endsAll && has('widening') && box(text.offboardWidened, endWidened, setEndWidened)}
-          {endsAll && has('identity_edit') && box(text.offboardRules, endRules, setEndRules)}
+          {endsAll && offersWidened && box(text.offboardWidened, endWidened, setEndWidened)}
+          {endsAll && offersRules && box(text.offboardRules, endRules, setEndRules)}
         </fieldset>
       )}
       {endsAll && hasCustomers && (
