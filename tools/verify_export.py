@@ -40,6 +40,7 @@ import hashlib
 import io
 import itertools
 import json
+import marshal
 import math
 import os
 import pathlib
@@ -1094,6 +1095,56 @@ class LostHistory:
         )
 
 
+class UnrecordedLoss:
+    """A restore or a recovery that only a LogKeyRotated shows."""
+
+    def __init__(self, seq: int, kept: int, since: int) -> None:
+        self.seq, self.kept, self.since = seq, kept, since
+
+    def __str__(self) -> str:
+        return (
+            f"event {self.seq} shows a restore or recovery that has no record of its own; "
+            f"anything from {stated_time(self.since)} to the next start may be missing"
+        )
+
+
+class Losses:
+    """Finds the restores and recoveries among the events."""
+
+    WRITTEN_BY_RESTORES = ("NodeAdded", "NodeRemoved", "UsageGap", "DetailsRemoved", "ValuesErased", "WebhookSet")
+
+    def __init__(self) -> None:
+        self.found: list[LostHistory | UnrecordedLoss] = []
+        self.kept = 0, 0  # the number of events, and the time of the last, if a restore were under way
+        self.awaits_start = False  # no node has started since the last loss
+
+    def add(self, event: "Event | RemovedEvent") -> None:
+        if isinstance(event, Event) and event.stream == LEDGER_STREAM:
+            if event.type == "UsageGap" and event.body()[0][0] == 0:
+                self.add_record(LostHistory(event))
+            elif event.type == "LogKeyRotated" and not self.awaits_start:
+                self.add_rotation(event)
+            elif event.type == "LedgerStarted":
+                self.awaits_start = False
+            if event.type in self.WRITTEN_BY_RESTORES:
+                return
+        self.kept = event.seq + 1, event.time
+
+    def add_record(self, record: LostHistory) -> None:
+        last = self.found[-1] if self.found else None
+        if isinstance(last, UnrecordedLoss) and last.seq >= record.kept and last.since < record.until:
+            self.found.pop()  # it is the same restore
+        self.found.append(record)
+        self.awaits_start = True
+
+    def add_rotation(self, event: Event) -> None:
+        before, after = (event.message.text(event.body()[1], i) for i in (0, 1))
+        is_ordinary = before != after and before.partition(b"+")[0] == after.partition(b"+")[0]
+        if not is_ordinary and event.message.text(event.pointers, 2) != b"nothing-lost":
+            self.found.append(UnrecordedLoss(event.seq, *self.kept))
+            self.awaits_start = True
+
+
 class RemovedDetails:
     """The removed events of one stream, and the newest DetailsRemoved that accounts for them."""
 
@@ -1153,10 +1204,13 @@ class Chains:
     def __init__(self, lost: "LostTotals | None" = None):
         """Without `lost`, no event may be removed."""
         self.size, self.time, self.sealed = 0, 0, 0
-        self.lost, self.losses = lost, []
+        self.lost, self.losses = lost, Losses()
         self.removals = {USES_STREAM: RemovedDetails("checks"), AUDIT_STREAM: RemovedDetails("reads")}
         self.lacks_uses = False  # while it is set, the totals in `uses` may be too low
         self.known_from = 0  # a seal of an earlier state covers removed checks
+        self.newest_seal: Event | None = None
+        self.resumed = (0, b"")  # the last removed check, and the root of the keys' heads there
+        self.interrupted = 0  # the last start, or the new signing key of a restore
         self.streams = {}  # revision and newest leaf
         self.uses = {}  # of a key: its newest event, the one before, and its uses
         self.heads, self.feeds, self.reports = Heads(), Feeds(), Reports()
@@ -1186,6 +1240,7 @@ class Chains:
             removal.count, removal.last, removal.revision = removal.count + 1, event.seq, event.revision
         else:
             self.add_content(event, leaf)
+        self.losses.add(event)
         return event
 
     def resume_with(self, totals: dict) -> None:
@@ -1200,6 +1255,7 @@ class Chains:
                 else:  # the key was changed since, so nothing tells the seq of its last removed check
                     self.known_from = max(self.known_from, told_last)
             self.set_uses(key, last, before, total)
+        self.resumed = self.size - 1, self.heads.root_at(self.size - 1)
 
     def add_content(self, event: Event, leaf: bytes) -> None:
         seq = event.seq
@@ -1211,8 +1267,6 @@ class Chains:
         if event.type == "UsageSummarized":
             for stated in stated_totals(event):
                 self.add_stated(seq, *stated)
-        if event.type == "UsageGap" and event.body()[0][0] == 0:
-            self.losses.append(LostHistory(event))
         if event.type == "DetailsRemoved":
             details, until, before = event.body()[0][:3]
             if until <= seq and (removal := self.removals.get(USES_STREAM + details)):
@@ -1220,6 +1274,8 @@ class Chains:
         if event.type == "LogKeyRotated":
             keys = (event.message.text(event.body()[1], i).decode() for i in (0, 1))
             self.rotations.append((seq, *keys))
+        if event.type in ("LedgerStarted", "LogKeyRotated"):
+            self.interrupted = seq
         if event.type == "PlanSet":
             plan, revision = plan_link(event)
             require(revision == self.plans.get(plan, 0) + 1, "does not match the previous event of its plan")
@@ -1258,6 +1314,8 @@ class Chains:
 
     def check_seal(self, seq, event):
         require(event.until < seq, "seals events that come after it")
+        if not self.newest_seal or event.until > self.newest_seal.until:
+            self.newest_seal = event
         if self.lacks_uses or event.until < self.known_from:
             return
         if event.until < self.sealed:
@@ -1279,13 +1337,23 @@ class Chains:
 
     def check_hidden_changes(self) -> None:
         """A hash could stand for a key's last change, unless its stream goes on or a seal was compared."""
-        is_sealed = self.sealed >= max(self.known_from, 1)
-        for stream, removal in self.removals.items():
-            if removal.count and removal.revision == self.streams[stream][0] and not is_sealed:
-                raise Unavailable(
-                    f"event {removal.last} was removed, and no later seal shows that it wasn't a "
-                    "change of a key: restart the server, and export again"
-                )
+        ends = [
+            removal.last
+            for stream, removal in self.removals.items()
+            if removal.count and removal.revision == self.streams[stream][0]
+        ]
+        if ends and not self.is_sealed(max(ends)):
+            raise Unavailable(
+                f"event {max(ends)} was removed, and no later seal shows that it wasn't a "
+                "change of a key: restart the server, and export again"
+            )
+
+    def is_sealed(self, seq: int) -> bool:
+        """A server that kept running would have sealed any change after its newest seal."""
+        seal, (resumed_at, root) = self.newest_seal, self.resumed
+        if not seal or seal.until < min(seq, self.interrupted):
+            return False
+        return bool(seal.root == root if seal.until < resumed_at else seal.until >= self.known_from)
 
 
 def check_outdated_seals(seals: list, entries: Iterator, lost: LostTotals) -> None:
@@ -1323,13 +1391,15 @@ class DailySums:
         self.recent, self.before_today = collections.deque(), ()
         self.today, self.begun = 0, None
         self.whole_from = 0  # the first day of which the export has all rows
-        self.kept_from = 0  # the first day of which the server has them
+        self.shelved = []  # past days of `unstated`, packed, because many ledgers never get a summary
         self.skippable_days = set()
         self.proved = self.unproved = self.incomplete = 0
 
     def add(self, event: "Event | RemovedEvent") -> None:
         if event.time // DAY_MS != self.today:
             self.today, self.before_today, self.recent = event.time // DAY_MS, self.recent, collections.deque()
+            self.shelved.append(marshal.dumps(dict(self.unstated)))
+            self.unstated.clear()
         while self.recent and event.time - self.recent[0][0] > self.UNCOMMITTED_MS:
             self.recent.popleft()
         if isinstance(event, RemovedEvent):
@@ -1340,8 +1410,6 @@ class DailySums:
                 self.add_row(row, event.time)
         elif event.type == "LedgerStarted":
             self.recent, self.before_today = collections.deque(), ()
-        elif event.type == "DetailsRemoved" and event.body()[0][0] == 0:
-            self.kept_from = max(self.kept_from, as_int64(event.body()[0][2]) // DAY_MS)
         elif event.type == "UsageSummarized":
             self.add_summary(event)
 
@@ -1359,6 +1427,8 @@ class DailySums:
     def add_summary(self, event: Event) -> None:
         require(event.stream == LEDGER_STREAM, "is in the wrong stream")
         (first, following, *_), body = event.body()
+        while self.shelved:
+            self.unstated.update(marshal.loads(self.shelved.pop()))
         if first == 0:
             for _, place, amount in self.before_today:
                 self.excused[place] += amount
@@ -1390,8 +1460,7 @@ class DailySums:
                 del self.unstated[key, day, figure]
             # Summaries drop the excess of an account that has only its own charges.
             elif day < self.begun and figure != EXCESS:
-                is_due = day >= self.kept_from and day not in self.skippable_days
-                if is_due and rest > self.excused[key, day, figure]:
+                if day not in self.skippable_days and rest > self.excused[key, day, figure]:
                     raise self.wrong_sum(key, day, figure)
                 lacking.add((key, day))
         for key, day, figure in list(self.excused):
@@ -1425,7 +1494,7 @@ def meter_records(data: bytes, width: int, texts: int) -> Iterator[tuple]:
         raise Wrong("has invalid meters")
 
     for _ in range(varint() if data else 0):
-        names = [take(varint()).decode("latin-1") for _ in range(texts)]
+        names = [take(varint()) for _ in range(texts)]
         zigzags = [varint() for _ in range(width - texts)]
         yield *names, *(as_int64(code >> 1 ^ -(code & 1)) for code in zigzags)
 
@@ -1434,55 +1503,136 @@ def moment_at(message: Message, pointers: range, number: int) -> "int | None":
     return as_int64(message.struct(pointers, number)[0][0]) if message.target(pointers, number, 0) else None
 
 
-# A figure of a statement is a meter, or None for the statement's own numbers, and what it counts.
-SPLIT = UNITS, "units from credits", "units of overage"
-ALLOWED, CREDITS = (None, "allowed checks"), (None, "granted credits")
-CHECK_CORRECTIONS, REFUNDED_CHECKS = (None, "corrections of checks"), (None, "refunded checks")
-METERS_MAX = 128
+# A figure of a statement is a subject, its name, a plan, a role, and one of PARTS or COUNTS.
+ALL_LINES, OWN_COUNTS, ENVIRONMENT, METER = range(4)
+USED, ADJUSTED, RAISE, CUT = range(4)  # the last two are amounts whose plan the rows don't determine
+PARTS = UNITS, "units from credits", "units of overage", "units that only its lines have"
+COUNTS = "allowed checks", "granted credits", EXCESS, PARTS[3]
+METERS_MAX, CROWDED_MIN = 128, 64  # no book folds meters, or plans, with fewer lines
 
 
-def split_of(meter: "str | None", *amounts: int) -> dict:
-    return {(meter, part): amount for part, amount in zip(SPLIT, amounts)}
+def line_of(subject: int, name: bytes, plan: bytes, role: int, *amounts: int) -> dict:
+    return {(subject, name, plan, role, part): amount for part, amount in enumerate(amounts) if amount}
+
+
+def counts_of(allowed: int = 0, granted: int = 0, excess: int = 0, moved: int = 0) -> dict:
+    return line_of(OWN_COUNTS, b"", b"", USED, allowed, granted, excess, moved)
+
+
+def line_name(name: bytes) -> str:
+    return re.sub(rb"[^ -~]", b"?", name).decode() or "(none)"
+
+
+def figure_text(subject: int, name: bytes, part: int) -> str:
+    if subject in (ALL_LINES, OWN_COUNTS):
+        return (PARTS if subject == ALL_LINES else COUNTS)[part]
+    return f"{PARTS[part]} {'on the meter' if subject == METER else 'in the environment'} {line_name(name)}"
 
 
 class StatedPeriod:
-    """The totals of a final statement, or of an open period in a saved book."""
+    """The figures of a final statement, or of an open period in a saved book."""
 
     def __init__(self, message: Message, numbers: tuple, pointers: range) -> None:
-        self.since, self.until = map(as_int64, numbers[:2])
-        self.totals = collections.Counter({ALLOWED: numbers[2], CREDITS: numbers[3], (None, EXCESS): numbers[5]})
-        for line, _ in message.rows(pointers, 1):
-            self.totals.update(split_of(None, line[0] + line[1], line[2] + line[4], line[3] + line[5]))
-            self.totals[None, "units that only its lines have"] += line[6] + line[7]
-        lines = list(meter_records(message.data(pointers, 4), width=8, texts=2))
-        for meter, _, *amounts in lines:
-            self.totals.update(split_of(meter, *amounts[:3]))
-            self.totals.update(split_of(meter, *amounts[3:]))
-        # Books put the meters that don't fit into an event under one name.
-        self.folds_meters = len(lines) > METERS_MAX and ("*", UNITS) in self.totals
+        self.since, self.until, self.is_extra = as_int64(numbers[0]), as_int64(numbers[1]), numbers[6]
+        self.totals, self.lines = collections.Counter(counts_of(numbers[2], numbers[3], numbers[5])), []
+        for line, texts in message.rows(pointers, 1):
+            used, adjusted = (line[0] + line[6], *line[2:4], line[6]), (line[1] + line[7], *line[4:6], line[7])
+            self.add_line((ENVIRONMENT, message.text(texts, 0), message.text(texts, 1)), used, adjusted)
+            self.totals.update(counts_of(moved=line[6]))
+        meters = list(meter_records(message.data(pointers, 4), width=8, texts=2))
+        for line in meters:
+            self.add_line((METER, *line[:2]), line[2:5], line[5:])
+        self.spans = [(message.text(texts, 0), span[3:6]) for span, texts in message.rows(pointers, 3)]
+        has_split = message.target(pointers, 2, 0)
+        self.last_plan = message.text(message.struct(pointers, 0)[1], 0) if has_split else None
+        # Books put the plans, and then the meters, that don't fit into an event under one name.
+        plans = [plan for _, _, plan in self.lines] + [plan for plan, _ in self.spans]
+        self.folded = {"plans"} if len(plans) >= CROWDED_MIN and b"*" in plans else set()
+        if len(meters) > METERS_MAX and any(line[0] == b"*" for line in meters):
+            self.folded.add("meters")
+
+    def add_line(self, line: tuple, used: tuple, adjusted: tuple) -> None:
+        self.lines.append(line)
+        self.totals.update(line_of(*line, USED, *used) | line_of(*line, ADJUSTED, *adjusted))
+
+    def check_own_lines(self, folded: set) -> None:
+        require(len(set(self.lines)) == len(self.lines), "that repeats a line")
+        if self.last_plan is None or "plans" in folded:
+            return
+        rest = collections.Counter()
+        for (subject, _, plan, role, part), amount in self.totals.items():
+            if (subject, role) == (ENVIRONMENT, USED) and part < 3:
+                rest[plan, part] += amount
+        for plan, amounts in self.spans:
+            rest.subtract({(plan, part): amount for part, amount in enumerate(amounts)})
+        # The last span has whatever the others lack.
+        fits = all(plan == self.last_plan or not as_int64(amount) for (plan, _), amount in rest.items())
+        require(fits, "whose plans don't match its lines")
+
+    def has_right_adjustments(self, entries: Iterable[tuple], figures: list) -> bool:
+        """Late units must be adjustments, and refunds may be."""
+        stated, least, most = (collections.Counter() for _ in range(3))
+        for (subject, name, _, role, part), amount in self.totals.items():
+            if (role, part) == (ADJUSTED, 0):
+                stated[name if subject == METER else None] += amount
+        for seq, when, _, number, amount in entries:
+            subject, name, _, role, part = figures[number]
+            if subject == OWN_COUNTS or part:
+                continue
+            meter = name if subject == METER else None
+            if role in (ADJUSTED, CUT) or seq and when < self.since:
+                least[meter] += amount
+            if role == ADJUSTED or role != CUT and seq and when <= self.since:
+                most[meter] += amount
+        return all(as_int64(least[m]) <= as_int64(stated[m]) <= as_int64(most[m]) for m in {*stated, *least})
 
 
-def difference_of_totals(stated: dict, counted: dict, folds_meters: bool) -> "str | None":
-    """Describes the first figure that differs. Sums wrap around at 64 bits, as the server's do."""
+class ComparedFigure:
+    """One figure, under all plans."""
 
-    def comparable(totals: dict) -> collections.Counter:
-        sums = collections.Counter()
-        for (meter, part), amount in totals.items():
-            figure = "checks" if folds_meters and meter is not None else meter, part
-            sums[figure] = as_int64(sums[figure] + amount)
-        return sums
+    def __init__(self) -> None:
+        self.sums = [0, 0]  # stated and counted
+        self.room = {RAISE: 0, CUT: 0}
+        self.surplus = collections.Counter()  # stated beyond each plan's own amounts
 
-    stated, counted = comparable(stated), comparable(counted)
-    # A statement lacks the checks from before they had a quota, and so ignores their refunds.
-    refunded = counted.pop(REFUNDED_CHECKS, 0)
-    if counted.pop(CHECK_CORRECTIONS, 0) and 0 <= stated["checks", UNITS] - counted["checks", UNITS] <= refunded:
-        for part in SPLIT:
-            counted["checks", part] = stated["checks", part]
-    for meter, part in ((None, UNITS), *stated, *counted):
-        if stated[meter, part] != counted[meter, part]:
-            where = "" if meter is None else " on all meters" if folds_meters else f" on the meter {meter}"
-            return f"with {stated[meter, part]} {part}{where}, but the events add up to {counted[meter, part]}"
-    return None
+    def wrong_plan(self) -> "bytes | None":
+        """Returns the first plan whose difference the amounts without a plan can't make up."""
+        room = {role: as_int64(amount) for role, amount in self.room.items()}
+        for plan in sorted(self.surplus):
+            amount = as_int64(self.surplus[plan])
+            if not room[CUT] <= amount <= room[RAISE]:
+                return plan
+            room[RAISE if amount > 0 else CUT] -= amount
+        return None
+
+
+def compare_figures(stated: dict, counted: dict, folded: set) -> "tuple[str | None, str | None]":
+    """Returns the first figure that differs, and else the tolerance that was needed.
+    Sums wrap around at 64 bits, as the server's do."""
+    figures, inexact, tolerance = collections.defaultdict(ComparedFigure), None, None
+    for side, totals in enumerate((stated, counted)):
+        for (subject, own_name, plan, role, part), amount in totals.items():
+            name = b"*" if subject == METER and "meters" in folded else own_name
+            # A statement lacks the checks from before they had a quota, and so ignores their refunds.
+            if (subject, own_name, role) == (METER, b"checks", CUT):
+                inexact = METER, name
+            if subject == ENVIRONMENT:
+                figures[ALL_LINES, b"", part].sums[side] += amount
+            figure = figures[subject, name, part]
+            figure.sums[side] += amount
+            if role in figure.room:
+                figure.room[role] += amount
+            else:
+                figure.surplus[b"*" if "plans" in folded else plan] += -amount if side else amount
+    for name, figure in sorted(figures.items()):
+        plan, (told, true) = figure.wrong_plan(), map(as_int64, figure.sums)
+        if told != true:
+            if plan is not None or name[:2] != inexact:
+                return f"with {told} {figure_text(*name)}, but the events add up to {true}", None
+            tolerance = "left out refunds or payments on the meter checks"
+        elif plan is not None:
+            return f"with a wrong number of {figure_text(*name)} under the plan {line_name(plan)}", None
+    return None, "had too many plans or meters to compare each" if folded else tolerance
 
 
 class Customer:
@@ -1498,7 +1648,9 @@ class Customer:
         self.switches = []  # from when a next plan began to when that was recorded
         self.final_as_of = self.final_until = 0
         self.basis = event.seq  # `pending` depends on the rows from this event on
-        self.is_lost = self.folds_meters = False
+        self.is_lost, self.folded = False, set()
+        self.plan, self.plan_after = None, -math.inf  # unknown if an account had it before it was adopted
+        self.tolerated = []  # why periods of the current posting match only within a tolerance
         self.trusted_until = -math.inf  # periods that have begun by then rest on an unproved book
 
     def book(self, seq: int, when: int, now: int, amounts: dict) -> None:
@@ -1511,29 +1663,46 @@ class Customer:
         return self.ENTRY.iter_unpack(self.pending)
 
     def keep(self, entries: Iterable[tuple]) -> None:
-        self.pending = bytearray().join(itertools.starmap(self.ENTRY.pack, entries))
+        kept = bytearray()
+        for entry in entries:
+            kept += self.ENTRY.pack(*entry)
+        self.pending = kept
+
+    def book_line(self, event: Event, when: int, line: tuple, amounts: Iterable[int], names_plan: bool = False) -> None:
+        has_plan = names_plan and self.plan is not None and not self.is_closed()
+        has_plan = has_plan and min(as_int64(when), event.time) > self.plan_after
+        for part, amount in enumerate(amounts):
+            if amount:
+                role = CUT if as_int64(amount) < 0 else USED if has_plan else RAISE
+                plan = self.plan if role == USED else b""
+                self.book(event.seq, when, event.time, {(*line, plan, role, part): amount})
 
     def add_row(self, event: Event, row: tuple, pointers: range) -> None:
-        first, last, units, used_at = row[3], row[4], row[18], row[24]
+        first, last, units, has_split, used_at = row[3], row[4], row[18], row[21], row[24]
         refunded = (row[19] & LOW_HALF) + (row[19] >> 32)
-        is_trade = units and event.message.text(pointers, 4)
-        if not is_trade:
-            amounts = split_of(None, units - refunded, *row[22:24]) | {ALLOWED: row[17], (None, EXCESS): row[15]}
-            self.book(event.seq, first if refunded or not used_at else used_at, event.time, amounts)
+        when = first if refunded or not used_at else used_at
+        line, named = (ENVIRONMENT, event.message.text(pointers, 3)), event.message.text(pointers, 4)
+        if units and named:  # a trade
+            traded = refunded, *row[22:24], refunded
+            self.book_line(event, when, line, traded)
+            self.book_line(event, when, (ENVIRONMENT, named), (-amount for amount in traded))
+        else:
+            moved, is_new = refunded if named else 0, bool(has_split and units and not refunded)
+            self.book_line(event, when, line, (units - refunded, *row[22:24], -moved), is_new)
+            self.book_line(event, when, (ENVIRONMENT, b"" if named == b"*" else named), (0, 0, 0, moved))
+            self.book(event.seq, when, event.time, counts_of(allowed=row[17], excess=row[15]))
         for meter, units, _, *paid, used_at in meter_records(event.message.data(pointers, 5), width=6, texts=1):
-            if meter == "cost" or not (units or any(paid)):
-                continue
-            amounts = split_of(meter, units, *paid)
-            if meter == "checks" and units <= 0:
-                amounts |= {CHECK_CORRECTIONS: 1, REFUNDED_CHECKS: -units}
-            when = event.time if units < 0 else first if units > 0 else used_at or last
-            self.book(event.seq, when, event.time, amounts)
+            if meter != b"cost":
+                when = event.time if units < 0 else first if units > 0 else used_at or last
+                self.book_line(event, when, (METER, meter), (units, *paid), units > 0)
+
+    def is_closed(self) -> bool:
+        return bool(self.closed) and self.closed[-1][1] == math.inf
 
     def set_closed(self, is_closed: bool, now: int) -> None:
-        was_closed = self.closed and self.closed[-1][1] == math.inf
-        if is_closed and not was_closed:
+        if is_closed and not self.is_closed():
             self.closed.append([now, math.inf])
-        elif was_closed and not is_closed:
+        elif self.is_closed() and not is_closed:
             self.closed[-1][1] = now
 
     def openings_after(self, end: int) -> list[float]:
@@ -1545,40 +1714,60 @@ class Customer:
         # recorded late moves the units since then to the running period.
         other_ends = self.openings_after(period.until)
         other_ends += [since for since, until in self.switches if since <= period.until <= until]
-        wrong = self.take_until(period.totals, period.until, as_of)
-        if wrong and all(self.take_until(period.totals, end, as_of) for end in other_ends):
+        wrong = self.take_until(period, period.until, as_of)
+        if wrong and all(self.take_until(period, end, as_of) for end in other_ends):
             raise Wrong(wrong)
 
-    def take_until(self, stated: dict, end: float, as_of: int) -> "str | None":
-        """Removes the entries before `end` if they add up to `stated`. Otherwise says what differs."""
+    def take_until(self, period: "StatedPeriod | None", end: float, as_of: int) -> "str | None":
+        """Removes the entries before `end` if they add up to the period, or to nothing. Otherwise says what differs."""
         figures, counted = list(self.figures), collections.Counter()
         # A change that ends a period shares its millisecond with events on both sides.
         tied = collections.defaultdict(collections.Counter)
         for seq, when, now, number, amount in self.entries():
             if seq < as_of and (when < end or when == now == end):
                 (counted if when < end else tied[seq])[figures[number]] += amount
-        wrong = difference_of_totals(stated, counted, self.folds_meters)
+        first_wrong = None
         for last_tied in (-1, *sorted(tied)):
             counted.update(tied[last_tied])
-            if not difference_of_totals(stated, counted, self.folds_meters):
-                self.keep(
-                    (seq, when, now, *rest)
-                    for seq, when, now, *rest in self.entries()
-                    if not (seq < as_of and when < end or seq <= last_tied and when == now == end)
-                )
-                return None
-        return wrong
+            wrong, tolerance = compare_figures(period.totals if period else {}, counted, self.folded)
+            if not wrong:
+                break
+            first_wrong = first_wrong or wrong
+        else:
+            return first_wrong
+
+        def is_taken(entry: tuple) -> bool:
+            seq, when, now = entry[:3]
+            return seq < as_of and when < end or seq <= last_tied and when == now == end
+
+        if period:
+            self.tolerated += [tolerance] if tolerance else []
+            # A node whose time zone data differs from the last leader's books the difference this way.
+            is_all_late = period.is_extra and self.openings_after(period.since)
+            if not is_all_late and not period.has_right_adjustments(filter(is_taken, self.entries()), figures):
+                self.tolerated.append("moved units between cost and adjustments")
+        self.keep(itertools.filterfalse(is_taken, self.entries()))
+        return None
+
+
+def shows_restore(event: Event) -> bool:
+    if event.type == "LogKeyRotated":  # earlier releases only begin another origin
+        before, after = (event.message.text(event.body()[1], i).split(b"+")[0] for i in (0, 1))
+        return before != after
+    return event.type == "UsageGap" and event.body()[0][0] == 0
 
 
 class Statements:
     """Compares the statements and saved books in each StatementsPosted with the customers' rows."""
 
-    CUSTOMER_SINCE, CLOSED_AT = 14, 15  # each is a pointer of Settings, and a bit of `changed`
+    PLAN, CUSTOMER_SINCE, CLOSED_AT = 12, 14, 15  # each is a pointer of Settings, and a bit of `changed`
 
     def __init__(self) -> None:
         self.customers = {}
         self.posted, self.last_removed = 0, -1
         self.needed_from = 0  # saved books replace the rows before this event
+        self.unsaved_until = 0  # of a removal since the last start that no books replace
+        self.tolerated = {}  # by reason: how many periods, and the event of the first
         self.proved = self.from_saved = self.unproved = self.incomplete = 0
 
     def add(self, event: "Event | RemovedEvent") -> None:
@@ -1594,13 +1783,17 @@ class Statements:
         elif event.type == "KeyCredited" and (customer := self.customers.get(event.stream)):
             (units, withdrawn, *_), body = event.body()
             if not event.message.text(body, 0):
-                customer.book(event.seq, event.time, event.time, {CREDITS: units - withdrawn})
+                customer.book(event.seq, event.time, event.time, counts_of(granted=units - withdrawn))
         elif event.type == "DetailsRemoved":
-            # After a restore to an earlier point, the server lacks rows that an archive may still have.
             details, until = event.body()[0][:2]
             if details == 0 and until > self.needed_from:
-                for customer in self.customers.values():
-                    customer.is_lost |= customer.basis < until
+                self.unsaved_until = until
+        elif event.type == "LedgerStarted":
+            self.unsaved_until = 0
+        elif self.unsaved_until and shows_restore(event):
+            # Only a restore to an earlier point leaves the server without rows that its books need.
+            for customer in self.customers.values():
+                customer.is_lost |= customer.basis < self.unsaved_until
         elif event.type == "StatementsPosted":
             self.add_posting(event)
 
@@ -1616,6 +1809,10 @@ class Statements:
         customer = self.customers[event.stream]
         if is_change and (effective := moment_at(message, body, 4)) is not None:
             customer.switches.append((effective, event.time))
+        if not is_change or numbers[0] >> self.PLAN & 1:
+            customer.plan = message.text(settings, self.PLAN)
+        if is_change and numbers[0] & (1 << self.PLAN | 1 << self.CLOSED_AT):
+            customer.plan_after = event.time
         if not is_change or numbers[0] >> self.CLOSED_AT & 1:
             customer.set_closed(bool(message.target(settings, self.CLOSED_AT, 0)), event.time)
 
@@ -1634,6 +1831,8 @@ class Statements:
                     add(customer, message, numbers, pointers, as_of)
                 except Wrong as wrong:
                     raise Wrong(f"has a {kind} for customer {id_text('key_', numbers)} {wrong}") from None
+                while customer.tolerated:
+                    self.tolerated.setdefault(customer.tolerated.pop(), [0, event.seq])[0] += 1
         self.posted, self.needed_from = event.seq, max(self.needed_from, saved_until)
 
     def add_final(self, customer: Customer, message: Message, numbers: tuple, pointers: range, as_of: int) -> None:
@@ -1642,11 +1841,12 @@ class Statements:
         follows = follows and period.since < period.until and numbers[2] == customer.final_as_of
         require(follows, "that does not follow their previous one")
         customer.final_as_of, customer.final_until = as_of, period.until
-        customer.folds_meters |= period.folds_meters
+        customer.folded |= period.folded
         if customer.is_lost:
             self.unproved += 1
             return
         customer.take_period(period, as_of)
+        period.check_own_lines(customer.folded)
         if period.since <= customer.trusted_until:
             self.from_saved += 1
         else:
@@ -1657,11 +1857,11 @@ class Statements:
         follows = (as_int64(numbers[2]), numbers[3]) == (customer.final_until, customer.final_as_of)
         require(follows, "that does not follow their last statement")
         periods = [StatedPeriod(message, *one) for one in message.rows(pointers, 1)]
-        customer.folds_meters |= any(period.folds_meters for period in periods)
+        customer.folded.update(*(period.folded for period in periods))
         if not customer.is_lost:
             for period in periods:
                 customer.take_period(period, as_of)
-            if wrong := customer.take_until({}, math.inf, as_of):
+            if wrong := customer.take_until(None, math.inf, as_of):
                 raise Wrong(wrong)
         elif periods:
             customer.trusted_until = periods[-1].since
@@ -1702,6 +1902,10 @@ class Sums:
                 ("not recomputed", self.days.unproved, "daily sum", removed),
                 ("incomplete", self.statements.incomplete, "statement", postponed),
                 ("incomplete", self.days.incomplete, "daily sum", " missed checks that were recorded late"),
+                *(
+                    ("tolerated", count, "statement", f" {reason}, first in event {seq}")
+                    for reason, (count, seq) in sorted(self.statements.tolerated.items())
+                ),
             )
             if count
         ]
@@ -1748,7 +1952,7 @@ def tiles_in(directory: pathlib.Path) -> tuple[pathlib.Path, bool]:
     return directory, (directory / "partial.json").exists() and not (directory / "manifest.json").exists()
 
 
-def check_kept(trees: list[tuple], roots: dict[int, bytes], losses: list[LostHistory]) -> None:
+def check_kept(trees: list[tuple], roots: dict[int, bytes], losses: Losses) -> None:
     """Compares kept checkpoints with the export's roots. A restore is named, but excuses nothing."""
     exported = max(roots)
     for path, size, root in trees:
@@ -1758,7 +1962,7 @@ def check_kept(trees: list[tuple], roots: dict[int, bytes], losses: list[LostHis
             what = f"{path} belongs to a different history"
         else:
             what = f"the first {size} events do not match the signed checkpoint"
-        if restores := "".join(f"; {lost}" for lost in losses if lost.kept < size):
+        if restores := "".join(f"; {lost}" for lost in losses.found if lost.kept < size):
             what += f"{restores}. That may explain the difference, but does not show what was lost, or why"
         require(roots.get(size) == root, what)
 
@@ -1814,7 +2018,7 @@ def verify_export(directory, vkeys=(), kept=(), linked=None):
         with naming(path):
             signer = check_signer(note, vkeys, chains.rotations)
     findings = [removal for removal in chains.removals.values() if removal.count]
-    findings += sums.findings() + [f"lost history: {lost}" for lost in chains.losses]
+    findings += sums.findings() + [f"lost history: {lost}" for lost in chains.losses.found]
     chains.check_hidden_changes()
     if linked is not None:
         return f"signed by {signer}; it is part of {directory}, {signed_by(signers, given)}"

@@ -18,7 +18,8 @@ struct RowCounts {
     std::uint32_t outcome = 0, count = 0, refunded = 0;
     std::uint64_t cost = 0, excess = 0;
     // The rest is read only from a customer's row.
-    bool is_billed = false, is_trade = false, has_meters = false;
+    bool is_billed = false, has_split = false, has_meters = false;
+    std::string_view environment{}, refunded_to{};  // they point into the leaf
     Timestamp first{}, used_at{};
     std::uint64_t billed_checks = 0, billed_units = 0, billed_refunds = 0;
     std::int64_t from_credits = 0, overage = 0;

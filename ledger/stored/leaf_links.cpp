@@ -272,7 +272,9 @@ std::optional<KeyId> created_key(std::string_view leaf) {
             std::uint64_t{row[Row::billed_refund]} + row[Row::billed_late_refund];
         counts.from_credits = row[Row::from_credits];
         counts.overage = row[Row::overage];
-        counts.is_trade = counts.billed_units > 0 && !linked_text(row, Row::refunded_to).empty();
+        counts.has_split = row[Row::has_split] != 0;
+        counts.environment = linked_text(row, Row::environment);
+        counts.refunded_to = linked_text(row, Row::refunded_to);
         counts.has_meters = !row[Row::meters].is_null();
     });
 }

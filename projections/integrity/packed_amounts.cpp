@@ -16,19 +16,22 @@ void PackedAmounts::add(const PendingAmount& one) {
     append_varint(bytes_, one.delay);
 }
 
-std::vector<PendingAmount> PackedAmounts::take_all() {
-    const PackedAmounts taken = std::exchange(*this, {});
-    std::vector<PendingAmount> all;
+void PackedAmounts::each(const std::function<void(const PendingAmount&)>& visit) const {
     std::uint64_t when = 0, seq = 0;
-    for (ByteReader reader(taken.bytes_); !reader.at_end();) {
+    for (ByteReader reader(bytes_); !reader.at_end();) {
         when += unzigzag(reader.number());
         seq += unzigzag(reader.number());
-        all.push_back({.when = static_cast<std::int64_t>(when),
-                       .figure = reader.number_u32(),
-                       .amount = reader.signed_number(),
-                       .seq = seq,
-                       .delay = reader.number()});
+        visit({.when = static_cast<std::int64_t>(when),
+               .figure = reader.number_u32(),
+               .amount = reader.signed_number(),
+               .seq = seq,
+               .delay = reader.number()});
     }
+}
+
+std::vector<PendingAmount> PackedAmounts::take_all() {
+    std::vector<PendingAmount> all;
+    std::exchange(*this, {}).each([&](const PendingAmount& one) { all.push_back(one); });
     return all;
 }
 

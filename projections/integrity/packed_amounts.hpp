@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,7 @@ struct PendingAmount {
 class PackedAmounts {
 public:
     void add(const PendingAmount& one);
+    void each(const std::function<void(const PendingAmount&)>& visit) const;
     // Leaves the list empty.
     std::vector<PendingAmount> take_all();
     std::size_t bytes() const { return bytes_.size(); }

@@ -1,10 +1,12 @@
 #include "projections/integrity/statement_check.hpp"
 
+#include "ledger/rules/lost_history.hpp"
 #include "ledger/rules/statement_sums.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/values/meters.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace keyledger { inline namespace projections {
 namespace {
@@ -26,20 +28,25 @@ auto amount_adder(PackedAmounts& pending, std::uint64_t seq, Timestamp time, Tim
     };
 }
 
-// Books put the meters that don't fit into an event under one name.
-bool has_folded_meters(const Statement& period) {
-    const std::vector<MeterLine>& lines = period.sums.meter_lines;
-    return lines.size() > meters_max &&
-           std::ranges::any_of(lines, [](const MeterLine& line) { return line.meter == "*"; });
+std::int64_t negated_amount(std::int64_t amount) {
+    return static_cast<std::int64_t>(0 - static_cast<std::uint64_t>(amount));
+}
+
+bool begins_other_ledger(const LogKeyRotated& rotated) {
+    return !rotated.after.starts_with(rotated.before.substr(0, rotated.before.find('+')) + '+');
 }
 
 }  // namespace
+
+bool StatementCheck::Customer::was_closed(Timestamp time) const {
+    return std::ranges::any_of(closed, [&](const Span& span) { return span.has(time); });
+}
 
 Result<void, std::string> StatementCheck::add(std::string_view leaf, const LeafLinks& links,
                                               std::span<const RowCounts> rows) {
     if (links.is_removed && links.stream.kind == StreamKind::uses) removed_end_ = links.seq + 1;
     for (const RowCounts& row : rows)
-        if (row.is_billed && !row.is_trade) add_row(links, row);
+        if (row.is_billed) add_row(links, row);
     const bool is_of_key = links.stream.kind == StreamKind::key;
     if (is_of_key && leaf_begins_customer(leaf)) {
         if (customers_.empty()) needed_from_ = links.seq;
@@ -57,15 +64,43 @@ Result<void, std::string> StatementCheck::add(std::string_view leaf, const LeafL
     return {};
 }
 
+void StatementCheck::add_booking(Customer& customer, std::uint64_t seq, Timestamp now,
+                                 const Booking& booking) {
+    using Role = StatementFigures::Role;
+    const bool has_plan = booking.names_plan && customer.plan && !customer.is_closed() &&
+                          std::min(booking.time, now) > customer.plan_after;
+    const auto book = amount_adder(customer.pending, seq, booking.time, now);
+    for (std::uint32_t part = 0; part < StatementFigures::parts; ++part) {
+        const std::int64_t amount = booking.amounts[part];
+        if (amount == 0) continue;
+        Role role = has_plan ? Role::used : Role::raise;
+        if (amount < 0) role = Role::cut;
+        const auto plan = role == Role::used ? std::string_view(*customer.plan) : "";
+        book(figures_.of_line(booking.subject, booking.name, plan, role) + part, amount);
+    }
+}
+
 void StatementCheck::add_row(const LeafLinks& links, const RowCounts& row) {
     const auto customer = customers_.find(row.key);
     if (customer == customers_.end()) return;
-    const bool is_dated = row.billed_refunds == 0 && row.used_at != Timestamp{};
-    const auto book = amount_adder(customer->second.pending, links.seq,
-                                   is_dated ? row.used_at : row.first, links.time);
-    book(StatementFigures::cost, row.billed_units - row.billed_refunds);
-    book(StatementFigures::cost + 1, row.from_credits);
-    book(StatementFigures::cost + 2, row.overage);
+    const auto refunds = static_cast<std::int64_t>(row.billed_refunds);
+    const Timestamp time = refunds == 0 && row.used_at != Timestamp{} ? row.used_at : row.first;
+    const bool names_plan = row.has_split && row.billed_units > 0 && refunds == 0;
+    const auto add_line = [&](std::string_view name, const decltype(Booking::amounts)& amounts) {
+        add_booking(customer->second, links.seq, links.time,
+                    {StatementFigures::Subject::environment, name, time, names_plan, amounts});
+    };
+    if (!row.refunded_to.empty() && row.billed_units > 0) {  // a trade
+        add_line(row.environment, {refunds, row.from_credits, row.overage, refunds});
+        add_line(row.refunded_to, {-refunds, negated_amount(row.from_credits),
+                                   negated_amount(row.overage), -refunds});
+        return;
+    }
+    const auto units = static_cast<std::int64_t>(row.billed_units - row.billed_refunds);
+    const std::int64_t moved = row.refunded_to.empty() ? 0 : refunds;
+    add_line(row.environment, {units, row.from_credits, row.overage, -moved});
+    if (moved != 0) add_line(row.refunded_to == "*" ? "" : row.refunded_to, {0, 0, 0, moved});
+    const auto book = amount_adder(customer->second.pending, links.seq, time, links.time);
     book(StatementFigures::allowed, row.billed_checks);
     book(StatementFigures::excess, row.excess);
 }
@@ -74,18 +109,15 @@ void StatementCheck::add_meters(const Envelope& envelope, const UseRow& row) {
     const auto customer = row.billed ? customers_.find(row.key) : customers_.end();
     if (customer == customers_.end()) return;
     for (const MeterUse& use : row.meters->uses) {
-        const BookedUnits units{use.units, use.from_credits, use.overage};
-        if (use.meter == cost_meter || units == BookedUnits{}) continue;
+        if (use.meter == cost_meter) continue;
         Timestamp time = use.units < 0 ? envelope.time : row.first;
         if (use.units == 0) time = use.used_at == Timestamp{} ? row.last : use.used_at;
-        const auto book = amount_adder(customer->second.pending, envelope.seq, time, envelope.time);
-        const std::uint32_t meter = figures_.of_meter(use.meter);
-        book(meter, use.units);
-        book(meter + 1, use.from_credits);
-        book(meter + 2, use.overage);
-        if (meter != StatementFigures::checks || use.units > 0) continue;
-        book(StatementFigures::check_corrections, 1);
-        book(StatementFigures::refunded_checks, 0 - static_cast<std::uint64_t>(use.units));
+        add_booking(customer->second, envelope.seq, envelope.time,
+                    {.subject = StatementFigures::Subject::meter,
+                     .name = use.meter,
+                     .time = time,
+                     .names_plan = use.units > 0,
+                     .amounts = {use.units, use.from_credits, use.overage, 0}});
     }
 }
 
@@ -98,22 +130,29 @@ void StatementCheck::add_change(const Event& event) {
         book(StatementFigures::credits, credited->net_units());
     }
     const auto* created = std::get_if<KeyCreated>(&event.body);
+    if (created) customer.plan = created->settings.plan;
     if (created && created->settings.closed_at) customer.closed.push_back({.from = now});
     const auto* changed = std::get_if<KeyChanged>(&event.body);
     if (!changed) return;
     if (changed->effective_at) customer.switches.push_back({*changed->effective_at, now});
+    if (changed->has(Setting::plan)) customer.plan = changed->after.plan;
+    if (changed->has(Setting::plan) || changed->has(Setting::closed_at)) customer.plan_after = now;
     if (!changed->has(Setting::closed_at)) return;
-    const bool was_closed =
-        !customer.closed.empty() && customer.closed.back().until == Timestamp::max();
+    const bool was_closed = customer.is_closed();
     if (changed->after.closed_at && !was_closed) customer.closed.push_back({.from = now});
     if (!changed->after.closed_at && was_closed) customer.closed.back().until = now;
 }
 
 Result<void, std::string> StatementCheck::add(const Event& event) {
-    // After a restore to an earlier point, the server lacks rows that an archive may still have.
     const auto* removed = std::get_if<DetailsRemoved>(&event.body);
-    if (removed && removed->details == Details::uses && removed->until > needed_from_) {
-        for (auto& [id, customer] : customers_) customer.is_lost |= customer.basis < removed->until;
+    if (removed && removed->details == Details::uses && removed->until > needed_from_)
+        unsaved_until_ = removed->until;
+    if (std::holds_alternative<LedgerStarted>(event.body)) unsaved_until_ = 0;
+    // Only a restore to an earlier point leaves the server without rows that its books need. An
+    // archive may still have them. Earlier releases show that restore only by a new origin.
+    const auto* rotated = std::get_if<LogKeyRotated>(&event.body);
+    if ((rotated && begins_other_ledger(*rotated)) || lost_history_in(event)) {
+        for (auto& [id, customer] : customers_) customer.is_lost |= customer.basis < unsaved_until_;
     }
     const auto* posted = std::get_if<StatementsPosted>(&event.body);
     if (!posted) return {};
@@ -152,31 +191,29 @@ Result<void, std::string> StatementCheck::add_final(Customer& customer,
                                                     std::uint64_t as_of) {
     const Statement& period = stated.statement;
     const Timestamp last_end = customer.final_until;
-    const bool was_closed =
-        std::ranges::any_of(customer.closed, [&](const Span& span) { return span.has(last_end); });
     const bool follows = customer.final_as_of == 0 || period.from == last_end ||
-                         (was_closed && period.from > last_end);
+                         (customer.was_closed(last_end) && period.from > last_end);
     if (!follows || period.from >= period.until || stated.previous_as_of != customer.final_as_of)
         return std::string("that does not follow their previous one");
     customer.final_as_of = as_of;
     customer.final_until = period.until;
-    customer.folds_meters |= has_folded_meters(period);
+    customer.folded.add(period);
     customer.is_lost = lacks_rows(customer);
     if (customer.is_lost) {
         ++found_.unproved;
         return {};
     }
-    Amounts pending = customer.pending.take_all();
-    TRY(take_period(customer, period, as_of, pending));
+    TRY(take_period(customer, period, as_of));
+    TRY(check_own_lines(period, customer.folded));
     ++(customer.trusted_until && period.from <= *customer.trusted_until ? found_.from_saved
                                                                         : found_.proved);
     // The leader chooses `as_of`. Only a commit that hangs for a minute makes it that early.
-    const auto was_in_time = [&](const PendingAmount& one) {
-        return one.when < amount_time(period.until) &&
-               one.delay < amount_delay(one.when, period.until);
-    };
-    if (std::ranges::any_of(pending, was_in_time)) ++found_.incomplete;
-    for (const PendingAmount& one : pending) customer.pending.add(one);
+    bool is_incomplete = false;
+    customer.pending.each([&](const PendingAmount& one) {
+        is_incomplete |= one.when < amount_time(period.until) &&
+                         one.delay < amount_delay(one.when, period.until);
+    });
+    if (is_incomplete) ++found_.incomplete;
     return {};
 }
 
@@ -184,32 +221,28 @@ Result<void, std::string> StatementCheck::add_book(Customer& customer, const Cus
                                                    std::uint64_t as_of) {
     if (book.final_as_of != customer.final_as_of || book.final_until != customer.final_until)
         return std::string("that does not follow their last statement");
-    customer.folds_meters |= std::ranges::any_of(book.open, has_folded_meters);
-    Amounts pending = customer.pending.take_all();
+    for (const Statement& period : book.open) customer.folded.add(period);
     if (!lacks_rows(customer)) {
-        for (const Statement& period : book.open)
-            TRY(take_period(customer, period, as_of, pending));
-        TRY(take_until(customer, {}, Timestamp::max(), as_of, pending));
+        for (const Statement& period : book.open) TRY(take_period(customer, period, as_of));
+        TRY(take_until(customer, {}, Timestamp::max(), as_of));
     } else if (!book.open.empty()) {
         customer.trusted_until = book.open.back().from;
     }
     customer.is_lost = false;
     customer.basis = as_of;
+    std::exchange(customer.pending, {}).each([&](const PendingAmount& one) {
+        if (one.seq >= as_of) customer.pending.add(one);
+    });
     // The delay keeps these out of the period that ends at `from`.
     for (const Statement& period : book.open)
         for (const auto& [figure, amount] : figures_.totals_of(period.sums))
             customer.pending.add({amount_time(period.from), figure, amount, 0, 1});
-    for (const PendingAmount& one : pending)
-        if (one.seq >= as_of) customer.pending.add(one);
     return {};
 }
 
-Result<void, std::string> StatementCheck::take_period(const Customer& customer,
-                                                      const Statement& period, std::uint64_t as_of,
-                                                      Amounts& pending) {
-    const auto ends_at = [&](Timestamp end) {
-        return take_until(customer, period.sums, end, as_of, pending);
-    };
+Result<void, std::string> StatementCheck::take_period(Customer& customer, const Statement& period,
+                                                      std::uint64_t as_of) {
+    const auto ends_at = [&](Timestamp end) { return take_until(customer, period, end, as_of); };
     Result<void, std::string> taken = ends_at(period.until);
     if (taken) return {};
     // Use after a closing counts in the period that the closing ended.
@@ -221,9 +254,8 @@ Result<void, std::string> StatementCheck::take_period(const Customer& customer,
     return taken;
 }
 
-Result<void, std::string> StatementCheck::take_until(const Customer& customer,
-                                                     const StatementSums& sums, Timestamp end,
-                                                     std::uint64_t as_of, Amounts& pending) {
+Result<void, std::string> StatementCheck::take_until(Customer& customer, const Statement& period,
+                                                     Timestamp end, std::uint64_t as_of) {
     const auto is_before = [&](const PendingAmount& one) {
         return one.seq < as_of && one.when < amount_time(end);
     };
@@ -231,26 +263,44 @@ Result<void, std::string> StatementCheck::take_until(const Customer& customer,
     const auto is_tied = [&](const PendingAmount& one) {
         return one.seq < as_of && one.when == amount_time(end) && one.delay == 0;
     };
-    const StatementFigures::Totals stated = figures_.totals_of(sums);
-    StatementFigures::Totals counted;
-    std::map<std::uint64_t, Amounts> tied;  // by seq
-    for (const PendingAmount& one : pending) {
-        if (is_before(one)) add_booked(counted[one.figure], one.amount);
-        if (is_tied(one)) tied[one.seq].push_back(one);
-    }
-    const auto wrong = figures_.difference(stated, counted, customer.folds_meters);
-    bool matches = !wrong;
+    const StatementFigures::Totals stated = figures_.totals_of(period.sums);
+    StatementFigures::Totals counted, late, at_start;
+    std::map<std::uint64_t, PackedAmounts> tied;  // by seq
+    const auto count = [&](const PendingAmount& one) {
+        add_booked(counted[one.figure], one.amount);
+        const std::int64_t from = amount_time(period.from);
+        if (one.seq != 0 && one.when <= from)
+            add_booked((one.when < from ? late : at_start)[one.figure], one.amount);
+    };
+    customer.pending.each([&](const PendingAmount& one) {
+        if (is_before(one)) count(one);
+        if (is_tied(one)) tied[one.seq].add(one);
+    });
+    auto compared = figures_.compare(stated, counted, customer.folded);
     std::uint64_t tied_end = 0;
-    for (auto event = tied.begin(); !matches && event != tied.end(); ++event) {
-        for (const PendingAmount& one : event->second) add_booked(counted[one.figure], one.amount);
+    for (auto event = tied.begin(); !compared && event != tied.end(); ++event) {
+        event->second.each(count);
         tied_end = event->first + 1;
-        matches = !figures_.difference(stated, counted, customer.folds_meters);
+        if (auto longer = figures_.compare(stated, counted, customer.folded))
+            compared = std::move(longer);
     }
-    if (!matches) return "with " + *wrong;
-    std::erase_if(pending, [&](const PendingAmount& one) {
-        return is_before(one) || (is_tied(one) && one.seq < tied_end);
+    if (!compared) return compared.error();
+    const bool is_stated = period.from < period.until;  // else it is what a book has left over
+    if (is_stated && compared->tolerance) tolerate(compared->tolerance);
+    // A node whose time zone data differs from the last leader's books the difference this way.
+    const bool is_all_late = period.is_extra && customer.was_closed(period.from);
+    if (is_stated && !is_all_late &&
+        !figures_.explains_adjustments(stated, counted, late, at_start))
+        tolerate("moved units between cost and adjustments");
+    std::exchange(customer.pending, {}).each([&](const PendingAmount& one) {
+        if (!is_before(one) && !(is_tied(one) && one.seq < tied_end)) customer.pending.add(one);
     });
     return {};
+}
+
+void StatementCheck::tolerate(std::string_view reason) {
+    ComparedSums::Tolerated& some = found_.tolerated[reason];
+    if (some.count++ == 0) some.first_seq = posted_seq_;
 }
 
 }}  // namespace keyledger::projections

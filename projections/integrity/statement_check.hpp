@@ -12,6 +12,7 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
+#include <array>
 #include <span>
 
 namespace keyledger { inline namespace projections {
@@ -27,7 +28,6 @@ public:
     const ComparedSums& found() const { return found_; }
 
 private:
-    using Amounts = std::vector<PendingAmount>;
     struct Span {
         Timestamp from{}, until = Timestamp::max();
         bool has(Timestamp time) const { return from <= time && time <= until; }
@@ -42,9 +42,25 @@ private:
         Timestamp final_until{};
         std::optional<Timestamp> trusted_until{};  // the last start of a period taken on trust
         bool is_lost = false;                      // until its book is saved again
-        bool folds_meters = false;
+        FoldedNames folded{};
+        std::optional<std::string> plan{};  // unknown if an account had it before it was adopted
+        Timestamp plan_after = Timestamp::min();
+
+        bool is_closed() const {
+            return !closed.empty() && closed.back().until == Timestamp::max();
+        }
+        bool was_closed(Timestamp time) const;
+    };
+    // What a row adds to one line of a statement.
+    struct Booking {
+        StatementFigures::Subject subject{};
+        std::string_view name{};
+        Timestamp time{};
+        bool names_plan = false;  // as new units do since format 6
+        std::array<std::int64_t, StatementFigures::parts> amounts{};
     };
 
+    void add_booking(Customer& customer, std::uint64_t seq, Timestamp now, const Booking& booking);
     void add_row(const LeafLinks& links, const RowCounts& row);
     void add_meters(const Envelope& envelope, const UseRow& row);
     void add_change(const Event& event);
@@ -54,17 +70,19 @@ private:
     Result<void, std::string> add_book(Customer& customer, const CustomerBook& book,
                                        std::uint64_t as_of);
     bool lacks_rows(const Customer& customer) const;
-    // Both remove the period's amounts from `pending` if they match.
-    Result<void, std::string> take_period(const Customer& customer, const Statement& period,
-                                          std::uint64_t as_of, Amounts& pending);
-    Result<void, std::string> take_until(const Customer& customer, const StatementSums& sums,
-                                         Timestamp end, std::uint64_t as_of, Amounts& pending);
+    // Both remove the period's amounts from the pending ones if they match.
+    Result<void, std::string> take_period(Customer& customer, const Statement& period,
+                                          std::uint64_t as_of);
+    Result<void, std::string> take_until(Customer& customer, const Statement& period, Timestamp end,
+                                         std::uint64_t as_of);
+    void tolerate(std::string_view reason);
 
     boost::unordered_flat_map<KeyId, Customer, KeyIdHash> customers_;
     StatementFigures figures_;
     std::uint64_t needed_from_ = 0, posted_seq_ = 0;  // as in BookMarks
     std::uint64_t removed_end_ = 0;                   // behind the last removed event of uses
-    std::optional<Event> decoded_;                    // keeps its memory
+    std::uint64_t unsaved_until_ = 0;  // of a removal since the last start that no books replace
+    std::optional<Event> decoded_;     // keeps its memory
     ComparedSums found_;
 };
 

@@ -116,9 +116,6 @@ Result<void, std::string> SummaryCheck::add(const Event& event) {
         recent_.clear();
         before_today_.clear();
     }
-    const auto* removed = std::get_if<DetailsRemoved>(&event.body);
-    if (removed && removed->details == Details::uses)
-        kept_from_ = std::max(kept_from_, summed_day(removed->before));
     const auto* summary = std::get_if<UsageSummarized>(&event.body);
     if (!summary) return {};
     if (summary->first == 0) {
@@ -168,7 +165,7 @@ Result<void, std::string> SummaryCheck::end_summary(std::int64_t end_day) {
             const auto excuse = std::ranges::lower_bound(sums, wanted, {}, daily_order);
             const bool is_excused = excuse != sums.end() && daily_order(*excuse) == wanted &&
                                     excuse->amount >= rest.amount;
-            if (!is_excused && rest.when >= kept_from_ && !skippable_days_.contains(rest.when))
+            if (!is_excused && !skippable_days_.contains(rest.when))
                 return wrong_daily_sum(id, rest);
             if (std::exchange(lacking_day, rest.when) != rest.when) ++found_.incomplete;
         }

@@ -56,7 +56,6 @@ private:
     std::int64_t today_ = 0;
     std::optional<std::int64_t> begun_;    // the day on which the open summary began
     std::int64_t whole_from_ = INT64_MIN;  // the first day of which no row is missing here
-    std::int64_t kept_from_ = INT64_MIN;   // and on the server
     // Version 0.2.0 skips a day if it ends between the preparation of a summary and its event.
     std::set<std::int64_t> skippable_days_;
     ComparedSums found_;

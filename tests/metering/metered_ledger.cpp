@@ -200,6 +200,8 @@ public:
              {archive_.verdict(archive_.finish()), verify_log_and_sums(log_, {})}) {
             insist(!found.wrong, to_text(found.wrong.value_or(Flaw{})));
             insist(found.statements.incomplete == 0, "a statement counts as incomplete");
+            for (const auto& [reason, some] : found.statements.tolerated)
+                insist(reason.ends_with("meter checks"), "a statement " + std::string(reason));
         }
         insist(archive_.verdict({}).statements.unproved == 0, "an archive doesn't prove a bill");
     }

@@ -38,6 +38,9 @@ class Struct(NamedTuple):
         assert number < stored, "a canonical message leaves out zeros at the end of a struct"
         return self.event.seq, 8 * (self.pointers.start - stored + number)
 
+    def text(self, number: int) -> Place:
+        return self.event.seq, 8 * self.event.message.target(self.pointers, number, 1)[0]
+
 
 def entries_in(export: pathlib.Path) -> list[bytes]:
     size, _ = verifier.stated_tree((export / "checkpoint").read_text())
@@ -74,11 +77,11 @@ class SumsCase(StatementCase):
     def setUpClass(cls) -> None:
         super().setUpClass()
         case = cls("workspace")
-        case.bill_two_weeks()
+        case.make_history()
         cls.entries = entries_in(case.extend_archive())
         cls.events = list(map(verifier.Event, cls.entries))
 
-    def bill_two_weeks(self) -> None:
+    def make_history(self) -> None:
         self.slug = self.workspace()
         self.expect(self.root.patch(self.home, {"meters": {"emails": {}}}))
         self.plan("weekly", window="week", limit=300)
@@ -212,6 +215,30 @@ class ForgedSums(SumsCase):
         for other in others:
             self.refused({first: -2, other: 2}, "but the events add up to")
 
+    def test_units_cannot_move_to_another_environment(self) -> None:
+        own, of_key = self.statements()[0].rows(LINES)
+        for word in (COST, OVERAGE):
+            self.refused({own.word(word): -2, of_key.word(word): 2}, "in the environment (none)")
+
+    def test_units_cannot_move_to_another_plan(self) -> None:
+        first = self.statements()[0]
+        emails = first.event.message.entry.index(b"emails\x06weekly") + len("emails ")
+        self.refused({first.rows(LINES)[1].text(1): 1}, "under the plan weekly")
+        self.refused({(first.event.seq, emails): 1}, "on the meter emails under the plan weekly")
+        self.refused({first.child(0).text(0): 1}, "whose plans don't match its lines")
+
+    def test_the_verdict_names_cost_that_became_an_adjustment(self) -> None:
+        line = self.statements()[0].rows(LINES)[0]
+        forged = changed(self.entries, {line.word(COST): -2, line.word(ADJUSTMENTS): 2})
+        words = f"moved units between cost and adjustments, first in event {line.event.seq}"
+        self.both(0, self.signed(forged), f"tolerated: 1 statement {words}")
+
+    def test_a_claimed_removal_does_not_excuse_a_statement(self) -> None:
+        removal = self.of_type("DetailsRemoved")[0]
+        body = Struct(removal, *removal.body())
+        claim = {body.word(1): removal.seq - body.numbers[1]}
+        self.refused(claim | {self.statements()[1].rows(LINES)[0].word(COST): 1}, "36 units")
+
     def test_a_statement_follows_the_previous_one(self) -> None:
         for more in (-1, 1):
             self.refused({self.statements()[1].word(0): more}, "does not follow their previous one")
@@ -277,3 +304,45 @@ class ForgedSums(SumsCase):
         tiles = self.partial(self.entries, self.removed_checks()) / "partial"
         (tiles / "partial.json").rename(tiles / "manifest.json")
         self.both(INTEGRITY, tiles)
+
+
+class RestoredWithoutBooks(SumsCase):
+    """A restore to an earlier point has neither some checks nor the books that replaced them."""
+
+    def make_history(self) -> None:
+        self.slug = self.workspace()
+        self.plan("weekly", window="week", limit=300)
+        for owner in ("ada", "bo"):
+            self.put(owner, plan="weekly")
+        seq = self.root.post(f"{self.home}/customers/bo:charge", {"cost": 70}).seq
+        self.workspace(slug="aged")
+        aged.import_keys(self.root, "filler", aged.BUNDLE)
+        self.pass_time_until(self.clock.now() + 2 * DAY)
+        aged.ok(self.root.put(aged.RULE, {"details": "365d", "archive": "optional"}))
+        day = eventually(lambda: aged.summary_day(self.root), 20, "a summary")
+        self.server.stop()
+        kept = len(entries_in(self.extend_archive()))
+        self.start()
+        aged.ok(self.root.put(aged.RULE, {"details": "1d", "archive": "optional"}))
+        self.pass_time_until(self.clock.now() + DAY)
+        eventually(lambda: aged.summary_day(self.root) != day, 20, "the next summary")
+        self.clock.move(2 * HOUR)
+        eventually(lambda: aged.is_removed(self.root, seq), 20, "the removal")
+        self.server.stop()
+        self.restore_until(kept - 1)
+        self.start()
+        self.end_week()
+        self.server.stop()
+
+    def restore_until(self, seq: int) -> None:
+        data, backup = self.server.data, self.new_path()
+        for command in (
+            ("backup", "--data", data.rename(self.new_path()), "--to", backup),
+            ("restore", "--from", backup, "--data", data, "--until", str(seq)),
+        ):
+            done = run_program(*command, environment=self.clock.environment)
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_a_statement_that_lacks_archived_checks_is_not_called_forged(self) -> None:
+        self.assertEqual(self.statements()[-1].rows(LINES), [])
+        self.both(0, self.signed(self.entries), "not recomputed: 2 statements", "records a restore")

@@ -1,5 +1,6 @@
 #include "tools/keyledger/audit/audit_verify.hpp"
 
+#include "ledger/base/filled_lines.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/proof/saved_note.hpp"
@@ -202,6 +203,11 @@ std::string recomputed_lines(const Verification& found) {
         " left usage that was recorded in time to the next one");
     add("incomplete: ", found.daily_sums.incomplete, " daily sum",
         " missed checks that were recorded late");
+    for (const auto& [reason, some] : found.statements.tolerated) {
+        const std::string rest =
+            " " + std::string(reason) + ", first in event " + std::to_string(some.first_seq);
+        add("tolerated: ", some.count, " statement", rest.c_str());
+    }
     return text;
 }
 
@@ -212,6 +218,14 @@ std::string lost_history_lines(const std::vector<LostHistory>& losses) {
 }
 
 }  // namespace
+
+std::vector<std::string> unproved_sum_lines(const Verification& found) {
+    const std::string all = recomputed_lines(found);
+    std::vector<std::string> lines;
+    for (const auto& text : filled_lines(all))
+        if (!text.starts_with("recomputed: ")) lines.emplace_back(text);
+    return lines;
+}
 
 std::string audit_date(Timestamp time) {
     constexpr std::size_t date_characters = 10;
