@@ -96,7 +96,8 @@ Called<> add_revocation(ReportRun& run, ReportWriter& writer, const JsonValue& e
         };
         TRY(each_event(run, uses, "events", take));
     }
-    if (run.api.details_from() > fold.seq()) fold.doubt({"details_removed"}, {"details_removed"});
+    if (run.api.details_from() > fold.seq() && run.source.seq >= run.source.caller.archived.end)
+        fold.doubt({"details_removed"}, {"details_removed"});
     fold.doubt(run.unknown.after(workspace, fold.time()),
                run.unknown.while_spreading(workspace, fold.time()));
     return check_written(writer.add(fold.item(key)));

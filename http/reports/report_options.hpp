@@ -44,6 +44,12 @@ struct ReportOptions {
     bool allows_temporary_file = false;
 };
 
+// The beginning of a partial export, for which an archive supplied all removed details.
+struct ArchivedPart {
+    std::uint64_t end = 0;               // the first event that is only a hash
+    Timestamp until = Timestamp::min();  // no hash stands for anything that happened before this
+};
+
 // Who asks, and what is known about the server at that moment.
 struct ReportCaller {
     std::string id{};  // of the admin key, person or workload
@@ -53,6 +59,7 @@ struct ReportCaller {
     Timestamp now{};                  // by the server's clock
     bool is_now_exact = false;        // else it is cut to a second
     bool has_newest_filters = false;  // which make lists shorter, and which older servers refuse
+    ArchivedPart archived{};
 };
 
 }}  // namespace keyledger::http

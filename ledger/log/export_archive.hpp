@@ -17,9 +17,6 @@ struct ExportArchive {
     std::string directory;
     TreeHead tree;  // that its checkpoint names
     bool is_partial = false;
-
-    // Its events in full bundles.
-    std::uint64_t full() const { return tree.size / tile_width_max * tile_width_max; }
 };
 
 // Fails if the `tree` of the export at `place` is not a beginning of the log's signed events.
@@ -31,18 +28,13 @@ Result<void, LogFault> check_earlier_export(const std::string& place, const Tree
 Result<ExportArchive, LogFault> open_archive(const std::string& directory, const EventLog& log,
                                              std::uint64_t signed_size);
 
-// Links all its full tiles and bundles into the directory `to`, which has none of them, or copies
-// them where that fails. Changes nothing in the archive. Progress is in events.
-Result<void, LogFault> take_from(const ExportArchive& archive, const std::string& to,
-                                 const Progress& progress);
-
-struct FilledBundle {
+struct MergedTile {
     std::string bytes;
-    bool has_removed = false;
+    std::optional<std::uint64_t> removed{};  // the first event that is still only a hash
+    bool is_archived = false;                // the archive's file of this full tile has these bytes
 };
-// Puts back the removed events that are in the archive's last bundle, which take_from() leaves out
-// because it isn't full.
-Result<FilledBundle, LogFault> fill_from(const std::optional<ExportArchive>& archive,
-                                         const ExportedTile& bundle);
+// Puts back the removed events of which the archive has a good copy. All else comes from the
+// ledger, so that damage doesn't pass to later exports. Fails if the archive lacks a file.
+Result<MergedTile, LogFault> merge_with(const ExportArchive& archive, const ExportedTile& exported);
 
 }}  // namespace keyledger::ledger

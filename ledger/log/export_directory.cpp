@@ -49,6 +49,15 @@ public:
         write(std::string_view(tile_path(tile)).substr(1), bytes);
     }
 
+    // Links to the same tile of an earlier export, or writes it where links don't work.
+    void share(const std::string& earlier, const Tile& tile, std::string_view bytes) {
+        const fs::path file = directory_ + tile_path(tile);
+        std::error_code error;
+        fs::create_directories(file.parent_path(), error);
+        fs::create_hard_link(earlier + tile_path(tile), file, error);
+        if (error) write(tile, bytes);
+    }
+
     // Moves the tiles into a new folder, where all later files go too.
     void descend(std::string_view folder) {
         if (!status) return;
@@ -79,6 +88,10 @@ void take_partial_tiles(const TreeWriter& tree, const TakeTile& take) {
 LogFault removed_event(std::uint64_t seq, const std::optional<ExportArchive>& archive) {
     const std::string event = "event seq=" + std::to_string(seq);
     const char* const otherwise = ", or --allow-removed to export only its hash";
+    if (archive && seq < archive->tree.size) {
+        return {event + " was removed by a rule, and is damaged in " + archive->directory +
+                ": use another copy of the archive" + otherwise};
+    }
     if (archive) {
         return {event + " was removed by a rule, and " + archive->directory + " has only " +
                 std::to_string(archive->tree.size) + " events: use a later export" + otherwise};
@@ -93,29 +106,26 @@ Result<void, LogFault> write_files(const EventLog& log, const SignedCheckpoint& 
                                    const std::string& directory, const Progress& progress) {
     Writer writer(directory);
     const TreeHead& tree = checkpoint.checkpoint.tree;
-    bool is_partial = archive && archive->is_partial;
-    const auto write = [&](const ExportedTile& exported) {
-        if (!exported.removed) {
-            writer.write(exported.tile, exported.bytes);
-        } else if (!allows_removed) {
-            writer.status = removed_event(*exported.removed, archive);
-        } else if (const auto filled = fill_from(archive, exported)) {
-            is_partial = is_partial || filled->has_removed;
-            writer.write(exported.tile, filled->bytes);
-        } else {
-            writer.status = filled.error();
+    bool is_partial = false;
+    const auto write = [&](const ExportedTile& exported) -> Result<void, LogFault> {
+        MergedTile merged;
+        if (archive) merged = TRY(merge_with(*archive, exported));
+        if (const auto removed = archive ? merged.removed : exported.removed) {
+            if (!allows_removed) return removed_event(*removed, archive);
+            is_partial = true;
         }
+        if (archive && merged.is_archived)
+            writer.share(archive->directory, exported.tile, merged.bytes);
+        else
+            writer.write(exported.tile, archive ? std::string_view(merged.bytes) : exported.bytes);
+        return writer.status;
+    };
+    const auto take = [&](const ExportedTile& exported) {
+        writer.status = write(exported);
         return writer.status.has_value();
     };
-    TRY(for_each_tile(log, archive ? archive->full() : 0, tree, write, progress));
+    TRY(for_each_tile(log, 0, tree, take, progress));
     TRY(writer.status);
-    if (archive) {
-        const std::uint64_t written = tree.size - archive->full();
-        const auto taken = [&](std::uint64_t done, std::uint64_t) {
-            if (progress) progress(written + done, tree.size);
-        };
-        TRY(take_from(*archive, directory, taken));
-    }
     if (is_partial) {
         writer.write(partial_readme_file, partial_readme);
         writer.descend(partial_export_folder);

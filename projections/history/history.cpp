@@ -5,6 +5,7 @@
 #include "ledger/rules/quota_lease.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/removed_event.hpp"
+#include "projections/history/archived_uses.hpp"
 #include "projections/indexes/access_rows.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/use_list.hpp"
@@ -60,8 +61,8 @@ std::uint64_t end_of_quota_change(const History& history, const KeyState& key, s
     const auto past = seq == key.seq || seq == key.plan.seq ? history.event(seq) : std::nullopt;
     if (!past || past->event.envelope.command_events < 2) return seq;
     const auto* changed = std::get_if<KeyChanged>(&past->event.body);
-    const bool may_recount = seq == key.plan.seq || (changed && changed->changes_quota()) ||
-                             !key.named_limits().empty();
+    const bool may_recount =
+        seq == key.plan.seq || (changed && changed->changes_quota()) || !key.named_limits().empty();
     return may_recount ? seq + past->event.envelope.command_events - 1 : seq;
 }
 
@@ -228,8 +229,9 @@ std::vector<std::uint64_t> History::key_events(const KeyId& key, std::uint64_t f
                   });
         return seqs;
     }
-    // The rows and the tail may still have uses and leases that a rule has removed.
-    const std::uint64_t uses_from = removed_uses(log_).until;
+    // The rows and the tail may still have uses and leases that a rule has removed. Only an export
+    // lists those that it took from an archive.
+    const std::uint64_t uses_from = first_kept_use(log_, 0);
     const std::vector<RecordedUse> newest = with_tail({&key, 1}, [&] {
         seqs = first_listed_uses(log_, key, std::max(from, uses_from), limit);
         const std::size_t listed = seqs.size();
@@ -336,11 +338,11 @@ std::optional<PastKey> History::key_at(const KeyId& key, std::uint64_t seq,
     std::optional<PastKey> past = told(seqs, seq, had_quota);
     if (!past) return {};
     if (!had_quota) {
-        tell_use(*past, removed_uses(log_).until, seq);
+        tell_use(*past, first_kept_use(log_, after(seq)), seq);
         return past;
     }
     const std::optional<PastSummary> summary = summary_at(key, seq);
-    past->has_all_uses = seq >= removed_uses(log_).until;
+    past->has_all_uses = seq >= first_kept_use(log_, after(seq));
     if (!past->has_all_uses && summary) past->uses_as_of = summary->time;
     std::vector<std::uint64_t> uses = newest_rows(key, after(seq), uses_max, uses_and_leases);
     const bool is_cut = uses.size() >= uses_max && (!summary || uses.front() > summary->seq);
@@ -423,7 +425,7 @@ std::vector<std::uint64_t> History::newest_rows(const KeyId& key, std::uint64_t 
         found.insert(found.begin(), listed.begin(), listed.end());
         merge_at(found, listed.size());
     }
-    const std::uint64_t uses_from = removed_uses(log_).until;
+    const std::uint64_t uses_from = first_kept_use(log_, end);
     std::erase_if(found, [&](std::uint64_t seq) { return seq < uses_from; });
     const std::size_t uses = found.size();
     const auto take = [&](std::string_view row_key, std::string_view kind) {

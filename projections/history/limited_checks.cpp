@@ -1,7 +1,7 @@
 #include "projections/history/limited_checks.hpp"
 
 #include "ledger/stored/event_codec.hpp"
-#include "projections/indexes/index_rows.hpp"
+#include "projections/history/archived_uses.hpp"
 
 #include <algorithm>
 #include <array>
@@ -36,7 +36,7 @@ LimitedChecks::LimitedChecks(const History& history, Timestamp since, Timestamp 
       until_(until),
       seq_(seq),
       seq_before_(history.seq_at(since - Duration(1), seq).value_or(0)),
-      details_from_(removed_uses(history.log()).until) {}
+      details_from_(first_kept_use(history.log(), seq + 1)) {}
 
 std::optional<Timestamp> LimitedChecks::last(const KeyId& key, const KeyUse& use) const {
     // Most unused keys have no event in the period, and cost no read.

@@ -9,6 +9,7 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "projections/history/account_standings.hpp"
+#include "projections/history/archived_uses.hpp"
 #include "projections/history/forged_keys.hpp"
 #include "projections/history/limited_checks.hpp"
 #include "projections/history/pinned_uses.hpp"
@@ -126,7 +127,7 @@ bool list_slice(const AdminDoor& door, Listing& listing, JsonWriter& writer) {
         } else if (may_have_matched(listing, state)) {
             if (past_keys++ == past_keys_per_slice) return true;
             ++listing.past_keys;
-            if (past_keys == 1) uses_from = removed_uses(door.history().log()).until;
+            if (past_keys == 1) uses_from = first_kept_use(door.history().log(), seq + 1);
             if (const auto past = door.history().rewind_key(state, seq, uses_from))
                 list_key(door, {past->state, past->use, *place}, seq, listing, writer);
         }

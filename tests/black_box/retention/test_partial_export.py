@@ -11,6 +11,7 @@ from typing import Any
 from audit.auditor import contents, run_script
 from audit.reports import ReportCase
 from harness.cases import numbers
+from harness.disks import small_disk
 from harness.program import eventually, run_program
 
 from retention.pruned_case import PrunedCase
@@ -102,6 +103,13 @@ class PartialExport(PrunedCase, ReportCase):
         for verdict in self.verdicts(partial / "partial"):
             self.bad(verdict)
 
+    def test_a_full_disk_leaves_no_export(self) -> None:
+        disk = small_disk(self, "64k")
+        for more in ((), ("--archive", self.archive)):
+            failed = self.export(disk / "export", "--allow-removed", *more, status=ERROR)
+            self.assertIn("No space left", failed.stderr)
+            self.assertEqual(list(disk.iterdir()), [])
+
     def test_a_hash_hides_no_change(self) -> None:
         partial = self.exported()
         for kind in ("KeyCreated", "KeySuspended", "WorkspaceCreated"):
@@ -130,9 +138,41 @@ class PartialExport(PrunedCase, ReportCase):
         self.restart()
         self.offline(self.exported(), "verify-reports", folder)
 
-    def test_apply_warns_unless_the_file_chooses(self) -> None:
+    def test_a_folder_needs_an_export_that_has_what_its_own_had(self) -> None:
+        partial, whole = self.exported(), self.exported("--archive", self.archive)
+        folders = {partial: self.new_path(), whole: self.new_path()}
+        for export, folder in folders.items():
+            flags = ("--to", folder, "--export", export, "--key", self.vkey)
+            said = run_program("audit", "report", "statements", *flags).stderr
+            for text in (said, self.offline(export, "verify-reports", folder)):
+                self.assertEqual("not recomputed: " in text, export == partial, text)
+        self.offline(whole, "verify-reports", folders[partial])
+        source = ("--export", self.exported(), "--key", self.vkey)
+        refused = run_program("audit", "verify-reports", folders[whole], *source)
+        self.assertEqual(refused.returncode, ERROR, refused.stdout)
+        self.assertIn("lacks other details", refused.stderr)
+
+    def test_a_rule_that_needs_no_archive_warns(self) -> None:
         file = self.new_path().with_suffix(".json")
         for choice in ({}, {"archive": "optional"}):
             file.write_text(json.dumps({"retention": {"details": f"{2 + len(choice)}d"} | choice}))
             said = self.cli("apply", "--file", file, "--yes").stderr
-            self.assertEqual("--allow-removed" in said, not choice)
+            self.assertIn("--allow-removed", said)
+        for choice in ("required", "optional"):
+            said = self.cli("retention", "set", "--archive", choice).stderr
+            self.assertEqual("--allow-removed" in said, choice == "optional")
+
+    def test_damage_in_an_archive_does_not_pass_to_the_next_export(self) -> None:
+        old, new = shutil.copytree(self.archive, self.new_path()), self.new_path()
+        for path in (old / "tile/entries/000", old / "tile/0/000"):
+            path.write_bytes(path.read_bytes()[::-1])
+        first = old / "tile/entries/000"
+        self.assertIn("is damaged in", self.export(new, "--archive", old, status=ERROR).stderr)
+        partial = self.exported("--archive", old)
+        honest = (self.archive / "tile/entries/000").read_bytes()
+        first.write_bytes(honest.replace(b"KL", b"kl", 1))
+        before = contents(old)
+        self.export(new, "--archive", old)
+        self.assertEqual(contents(old), before)
+        for verdict in self.verdicts(new) + self.verdicts(partial):
+            self.good(verdict)

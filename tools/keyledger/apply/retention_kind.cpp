@@ -34,8 +34,9 @@ void plan_retention(ConfigPlanner& planner, ConfigChange& change) {
     change.compare(before, after);
     change.method = "PUT";
     change.body = after;
-    if (change.is_needed() && !stated.find("archive"))
-        warn_of_unarchived_removal(planner.api(), after, "`archive: required`");
+    if (change.is_needed())
+        warn_of_unarchived_removal(planner.api(), after,
+                                   stated.find("archive") ? "" : "`archive: required`");
     if (keeps_less)
         change.needs_yes = "the new retention rule keeps less, and removed details don't come back";
 }

@@ -63,7 +63,7 @@ void add_kept(RequestBody& body, const CommandLine& line, const std::string& fla
 
 // What a newcomer would miss only in some weeks.
 void say_consequences(const Api& api, const JsonValue& rule) {
-    if (!api.line().has("archive")) warn_of_unarchived_removal(api, rule, "--archive required");
+    warn_of_unarchived_removal(api, rule, api.line().has("archive") ? "" : "--archive required");
     const auto kept = parse_duration(text_at(rule, "details"));
     if (!kept || !api.line().has("details")) return;
     if (*kept >= hour_buckets_kept) return;

@@ -5,11 +5,13 @@
 #include "http/hashes/hash_search.hpp"
 #include "http/jobs/job_stream.hpp"
 #include "ledger/log/format_row.hpp"
-#include "ledger/stored/removed_event.hpp"
+#include "projections/history/archived_uses.hpp"
+#include "projections/integrity/hidden_changes.hpp"
 #include "projections/replay/replay.hpp"
 #include "projections/tables/index_feed.hpp"
 #include "replication/commit/closed_commit_log.hpp"
 #include "replication/retention/details_remover.hpp"
+#include "tools/keyledger/offline/export_gap.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -36,10 +38,7 @@ struct ExportApi::Ledger {
         IndexFeed feed(log, tables, index);
         const auto applied = [&](const Event& event, const Digest& leaf) {
             feed.offer(event, leaf);
-            if (std::holds_alternative<EventRemoved>(event.body)) {
-                const bool is_use = event.envelope.stream.kind == StreamKind::uses;
-                (is_use ? removed_uses_end : removed_reads_end) = event.envelope.seq + 1;
-            }
+            gap.add(event);
             if (index.end() % events_per_segment == 0)
                 index.store_segment(
                     [&](const std::vector<Row>& rows) { return log.put(rows).has_value(); });
@@ -68,6 +67,11 @@ struct ExportApi::Ledger {
             if (const auto written = log.put(DetailsRemover::rows_for(details, until)); !written)
                 return Failure{written.error().what};
         }
+        if (!hides_removed_details) archived = gap.archived(*tables.retention());
+        if (archived) {
+            if (const auto written = log.put({archived_uses_row(archived->end)}); !written)
+                return Failure{written.error().what};
+        }
         if (const auto finished = log.finish(std::move(disclosed)); !finished)
             return Failure{finished.error().what};
         return {};
@@ -75,32 +79,16 @@ struct ExportApi::Ledger {
 
     // Whether the export lacks details that no removal in the tables accounts for.
     bool lacks_unremoved(Details details) const {
-        const std::uint64_t end = details == Details::uses ? removed_uses_end : removed_reads_end;
-        return end > tables.retention()->removal(details).until;
-    }
-
-    // The keys' heads after the last removed check. Later events state the totals.
-    Result<StreamHeads, Failure> heads_after_removal() const {
-        Chains chains;
-        const std::unique_ptr<EventCursor> cursor = log.scan(0);
-        for (LeafLinks links; chains.next_seq() < removed_uses_end;) {
-            const auto item = cursor->next();
-            if (!item || !read_links(item->leaf, links) ||
-                chains.add(links, stored_leaf_hash(item->leaf)) != nullptr)
-                return Failure{"can't read the export"};
-        }
-        LostTotals lost(log);
-        SealCheck seals;
-        seals.resume_after_removal({}, lost, chains);
-        if (chains.lacks_uses() || seal.at_seq < seals.state().known_from)
-            return Failure{"the export has no seal of the key histories after its removed checks"};
-        return seals.state().heads;
+        return gap.end(details) > tables.retention()->removal(details).until;
     }
 
     Result<void, Failure> hash_sealed_heads() {
         if (seal.seq == 0) return Failure{"the export has no seal of the key histories yet"};
-        StreamHeads heads = TRY(heads_after_removal());
-        StreamHeadsKeeper keeper(std::move(heads), removed_uses_end);
+        auto after = heads_after_removal(log, gap.end(Details::uses));
+        if (!after || seal.at_seq < after->known_from ||
+            seal.at_seq + 1 < tables.retention()->removal(Details::uses).until)
+            return Failure{"the export has no seal of the key histories after its removed checks"};
+        StreamHeadsKeeper keeper(std::move(after->heads), gap.end(Details::uses));
         ProgressLine progress;
         const Progress advance = progress_on(progress, "hashed");
         const std::unique_ptr<EventCursor> cursor = log.scan(keeper.next_seq());
@@ -117,8 +105,8 @@ struct ExportApi::Ledger {
     Tables tables;
     const History history{log, tables.use_tail(), &tables.event_index()};
     SealedHeads seal;  // the last one
-    // One past the last event of which the export has only the hash.
-    std::uint64_t removed_uses_end = 0, removed_reads_end = 0;
+    ExportGap gap;
+    std::optional<ArchivedPart> archived;
 };
 
 // The parts that handlers are given. Those that write are never started.
@@ -180,8 +168,23 @@ Result<void, Failure> ExportApi::replay(const VerifiedExport& from, ExportView v
     caller_ = {.server = "an export, without personal values",
                .newest = view.proves_keys ? ledger_->seal.at_seq : head.size - 1,
                .now = node_->now(),
-               .has_newest_filters = true};
+               .has_newest_filters = true,
+               .archived = ledger_->archived.value_or(ArchivedPart{})};
     return {};
+}
+
+std::string ExportApi::lacking_details() const {
+    const auto retention = tables().retention();
+    const std::uint64_t uses = retention->removal(Details::uses).until;
+    const std::uint64_t reads = retention->removal(Details::reads).until;
+    if (uses == 0 && reads == 0) return {};
+    std::string text = "checks before event " + std::to_string(uses) + " and reads before event " +
+                       std::to_string(reads);
+    if (const auto& archived = ledger_->archived) {
+        text += ", but only " + std::to_string(ledger_->gap.hashes()) + " events, from event " +
+                std::to_string(archived->end);
+    }
+    return text;
 }
 
 const Tables& ExportApi::tables() const {

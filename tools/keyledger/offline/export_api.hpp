@@ -36,6 +36,8 @@ public:
 
     const Tables& tables() const;
     const History& history() const;
+    // Reports depend on this, so their folder's index records it. Empty if nothing is lacking.
+    std::string lacking_details() const;
     // Who asks: at first, an auditor who may read everything.
     ReportCaller& caller() { return caller_; }
 
