@@ -31,6 +31,11 @@ def edit(path, change):
     path.write_text(json.dumps(document))
 
 
+def strip_salts(index):
+    for entry in index["files"]:
+        entry.pop("salts", None)
+
+
 def cover_up(folder):
     """Makes the index and the checksums fit the files."""
     index = json.loads((folder / "index.json").read_text())
@@ -265,6 +270,7 @@ class Folders(ExportCase):
         folder = self.copy(self.folder)
         for path in folder.glob("*.json"):
             edit(path, lambda report: report["report"].update(program="keyledger 0.0.1"))
+        edit(folder / "index.json", strip_salts)
         edit(folder / "privileged.json", drop("kind"))
         self.assertIn("not in the file: kind", self.check(folder, self.export))
         edit(folder / "inventory.json", drop("scopes"))

@@ -6,15 +6,12 @@ import hashlib
 import json
 import shutil
 
+from harness.prefix_proxy import PrefixProxy, PrefixRelay
 from identity.people_case import PeopleCase
+from retention.erased_data import finished
 
 from audit.auditor import INTEGRITY
-from audit.test_export_reports import ExportCase, edit
-
-
-def strip_salts(index):
-    for entry in index["files"]:
-        entry.pop("salts", None)
+from audit.test_export_reports import ERROR, ExportCase, edit, strip_salts
 
 
 def claim_release(document):
@@ -36,6 +33,27 @@ class SaltCase(ExportCase):
         self.assertIn(old, path.read_text())
         path.write_text(path.read_text().replace(old, new))
         return path.parent
+
+    def erase(self, owner):
+        return self.one("erase", "--owner", owner, "--revoke", "--reason", "asked", "--yes")["seq"]
+
+    def save_through_proxy(self, before_salts):
+        """The proxy refuses the salts with the status that `before_salts` returns, if any."""
+
+        class Relay(PrefixRelay):
+            def relay(self, server, request):
+                if request.startswith(b"GET /v1/ledger/salts") and (status := before_salts()):
+                    head = "Retry-After: 0\r\nContent-Length: 0\r\nConnection: close"
+                    self.wfile.write(f"HTTP/1.1 {status} No\r\n{head}\r\n\r\n".encode())
+                else:
+                    super().relay(server, request)
+
+        proxy = PrefixProxy({"": self.server})
+        proxy.RequestHandlerClass = Relay
+        self.addCleanup(proxy.close)
+        folder = self.new_path()
+        said = self.cli("audit", "report", "inventory", "--to", folder, "--url", proxy.url)
+        return folder, said.stderr
 
     def bound_auditor(self, home):
         return self.admin(["keys:read", "events:read"], resource={"kind": "workspace", "id": home})
@@ -100,6 +118,8 @@ class Salts(SaltCase):
         self.assertIn("changed head: title", self.check(folder, source, status=INTEGRITY))
         for path in folder.glob("*.json"):
             edit(path, claim_release)
+        self.assertIn("can't have written", self.check(folder, source, status=INTEGRITY))
+        edit(folder / "index.json", strip_salts)
         self.assertRegex(self.check(folder, source), "warning: inventory.json .*Unknown: ")
         self.check(folder, source, "--strict", status=INTEGRITY)
 
@@ -126,13 +146,65 @@ class Salts(SaltCase):
     def test_an_erased_value_may_be_empty_but_not_replaced(self):
         self.key(self.workspace(), owner="erin@example.com")
         before = self.save("inventory")
-        self.cli("erase", "--owner", "erin@example.com", "--revoke", "--reason", "asked", "--yes")
+        erasure = self.erase("erin@example.com")
+        during = self.save("all")
+        finished(self.root, erasure)
         after = self.save("all")
         source = self.source()
+        self.check(during, source)
         for folder in (before, after):
             self.check(folder, source, "--strict")
         forged = self.forged(after, "inventory.json", '"name":null', '"name":"eve"')
         self.check(forged, source, status=INTEGRITY)
+
+    def test_a_value_may_be_erased_before_its_salt_is_read(self):
+        def erase():
+            finished(self.root, self.erase("finn@example.com"))
+
+        key = self.key(self.workspace(), owner="finn@example.com")
+        folder, _ = self.save_through_proxy(erase)
+        self.assertEqual(self.salts(f"keys={key.id}")["items"], [])
+        self.save("integrity")  # waits for a checkpoint that covers the erasure
+        source = self.source()
+        self.assertIn("owner where it was deleted", self.check(folder, source))
+        self.check(folder, source, "--strict", status=INTEGRITY)
+
+    def test_refused_salts_cost_no_report_but_verify_nothing(self):
+        saved = [self.save_through_proxy(lambda s=status: s) for status in (403, 404, 429)]
+        source = self.source()
+        for folder, said in saved:
+            self.assertIn("the server gave no salts", said)
+            self.assertIn("ask for a new folder", self.check(folder, source, status=ERROR))
+
+    def test_salts_may_come_in_pieces(self):
+        folder, rest, pieces = self.copy(self.table), salts_in(self.table), []
+        while rest:
+            end = 44 + int.from_bytes(rest[40:44], "big")
+            pieces.append({"salts": base64.b64encode(rest[:end]).decode()})
+            rest = rest[end:]
+
+        def split(index):
+            strip_salts(index)
+            index["files"] += [index["files"][-2] | piece for piece in reversed(pieces)]
+
+        edit(folder / "index.json", split)
+        self.check(folder, self.export, "--strict")
+        edit(folder / "index.json", lambda index: index["files"].pop())
+        self.assertIn("has no salt that", self.check(folder, self.export, status=INTEGRITY))
+
+    def test_a_download_from_the_server_is_not_a_folder(self):
+        folder = self.new_path()
+        folder.mkdir()
+        (folder / "inventory.json").write_bytes(self.root.get("/v1/reports/inventory").body)
+        self.check(folder, self.export, status=INTEGRITY)
+
+    def test_a_title_cannot_pose_as_a_part_of_the_report(self):
+        row = f"{self.moved.id},{self.home},revoked,grace"
+        for title in (row, "# asOf.seq,999", "x" * 201, "\n".join("abcdef")):
+            folder = self.forged(self.table, "inventory.csv", "# name,", f"{title}\n# name,")
+            self.assertIn("short title", self.check(folder, self.export, status=INTEGRITY))
+        folder = self.forged(self.table, "inventory.csv", "All keys", f"All keys,{row}")
+        self.assertIn("cells beside", self.check(folder, self.export, status=INTEGRITY))
 
     def test_a_readers_additions_are_notes_and_hide_no_change(self):
         path = self.copy(self.table) / "inventory.csv"
@@ -147,6 +219,25 @@ class Salts(SaltCase):
             self.assertIn(note, said)
         for old, new in (("adele", "grace"), ("OWNER", "Remark"), ("Notes", "Status")):
             self.check(self.forged(path.parent, path.name, old, new), self.export, status=INTEGRITY)
+        for header in ("\u043ewner", "owner\u200b", "Owner*", "Last used"):
+            forged = self.forged(path.parent, path.name, "Notes", header)
+            self.assertIn("could be taken for", self.check(forged, self.export, status=INTEGRITY))
+        for header in ("Prüfer", "备注", "Owner confirmed?"):
+            self.check(self.forged(path.parent, path.name, "Notes", header), self.export)
+        self.check(path.parent, self.export, "--strict", status=INTEGRITY)
+
+
+class OlderFormat(SaltCase):
+    format = 5
+
+    def test_the_ledger_shows_that_its_server_had_salts(self):
+        self.key(self.workspace(), owner="adele")
+        folder = self.forged(self.save("inventory"), "inventory.json", "adele", "grace")
+        source = self.source()
+        edit(folder / "index.json", strip_salts)
+        self.assertIn("salts were removed", self.check(folder, source, status=INTEGRITY))
+        edit(folder / "index.json", lambda index: index["files"][-2].update(saltsRefused=True))
+        self.check(folder, source, status=ERROR)
 
 
 class People(PeopleCase, SaltCase):

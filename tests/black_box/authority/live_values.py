@@ -73,7 +73,7 @@ class LiveValues:
             return 1
         if name == "cost" and self.operation.id.startswith(("charge", "refund")):
             return 1  # it is optional only beside `meters`
-        if name == "owners":
+        if name == "owners" or (self.operation.id == "listSalts" and name in ("keys", "events")):
             return 0.95
         if name == "anchor" and self.window not in ANCHORS:
             return 0.02
@@ -133,6 +133,11 @@ class LiveValues:
 
     def _source(self, name, schema):
         pick, types = self.choice.choice, type_names(schema)
+        if self.operation.id == "listSalts":
+            return {
+                "keys": lambda: [pick(list(self.model.keys)) for _ in range(20)],
+                "events": lambda: [self._seq() for _ in range(20)],
+            }.get(name)
         if "properties" in schema:
             return {"resource": self._resource, "resources": self._resource}.get(name)
         if "array" in types:

@@ -306,6 +306,12 @@ class Fresh:
         ledger.program = TODAY
         report = json.loads(ledger.run("audit", "report", "revocations", "-o", "json"))
         self.assertGreater(report["count"], 0)
+        folder, export = ledger.directory / "reports", ledger.directory / "export"
+        ledger.run("audit", "report", "inventory", "--to", folder)
+        ledger.stop()
+        recording.export(ledger, export, "--archive", self.kept / "export")
+        said = ledger.run("audit", "verify-reports", folder, "--export", export, "--key", self.key)
+        self.assertIn("A server was too old to give them", said)
 
     def test_the_released_program_goes_on_after_todays_without_newer_features(self):
         # Only format 2 comes without a feature that needs it.

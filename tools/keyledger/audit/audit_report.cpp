@@ -6,9 +6,9 @@
 #include "ledger/base/moment.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/audit/audit.hpp"
+#include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/offline/export_api.hpp"
-#include "tools/keyledger/offline/lacking_details.hpp"
 #include "tools/keyledger/report/folder_salts.hpp"
 #include "tools/keyledger/report/report_flags.hpp"
 #include "tools/keyledger/report/report_output.hpp"
@@ -83,8 +83,9 @@ public:
         return true;
     }
 
-    // Written last: without it, the directory is unfinished.
-    bool write_index(std::vector<std::string> salts, const std::string& export_lacks) {
+    // Written last: without it, the directory is unfinished. `salts` is set if they were asked for.
+    bool write_index(std::optional<std::vector<std::string>> salts,
+                     const std::string& export_lacks) {
         ReportOutput sums(path_ + "/SHA256SUMS");
         if (!sums.write(sums_) || !sums.finish()) return false;
         // Released verifiers take any other file or entry for a forgery, and limit an entry's size.
@@ -93,10 +94,11 @@ public:
             return text_at(entry, "file") == "checkpoint";
         });
         if (!export_lacks.empty()) add_member(*checkpoint, "exportLacks", json_text(export_lacks));
+        if (salts && salts->empty()) add_member(*checkpoint, "saltsRefused", json_truth(true));
         const JsonValue plain = *checkpoint;
-        for (std::size_t i = 0; i < salts.size(); ++i) {
+        for (std::size_t i = 0; salts && i < salts->size(); ++i) {
             add_member(i == 0 ? *checkpoint : files_.items.emplace_back(plain), "salts",
-                       json_text(std::move(salts[i])));
+                       json_text(std::move((*salts)[i])));
         }
         JsonValue document = json_object();
         add_member(document, "report", report_head(source_, folder_index));
@@ -148,13 +150,20 @@ public:
         return writer;
     }
 
-    Called<> fetch_salts(ApiCalls& api, ProgressView& progress) {
+    Called<> fetch_salts(ApiCalls& api, ProgressLine& progress) {
         if (!collector_) return {};
-        salts_ = TRY(collector_->fetch(api, progress));
-        if (salts_.empty())
-            say_left_out(
-                "the server is too old to give salts, so nobody can verify the "
-                "folder's names and addresses");
+        Called<std::vector<std::string>> fetched = collector_->fetch(api, progress);
+        salts_ = fetched ? std::move(*fetched) : std::vector<std::string>();
+        if (fetched) return {};
+        // An old server, a proxy's list of routes or the key's limit must not cost the reports.
+        const int status = fetched.error().status;
+        if (status != 403 && status != 404 && status != 429) return fetched.error();
+        progress.clear();
+        say_left_out(
+            "nobody can verify the folder's names and addresses, because the server gave no "
+            "salts: " +
+            (status == 404 ? "it is too old to have GET /v1/ledger/salts"
+                           : failure_text(fetched.error())));
         return {};
     }
 
@@ -194,7 +203,7 @@ private:
     ReportForm form_;
     std::optional<std::string> to_;
     std::optional<SaltCollector> collector_;
-    std::vector<std::string> salts_;
+    std::optional<std::vector<std::string>> salts_;
     std::deque<Going> going_;
     std::unique_ptr<ReportOutput> proof_;
 };
@@ -214,6 +223,7 @@ Result<ReportCaller, Failure> replay_for_report(ExportApi& api, const CommandLin
     const bool is_of_key = line.arguments.front() == "key";
     TRY(api.replay(from, {from.note, from.note, from.keys, is_of_key}));
     api.warn(std::string(export_lacks_personal));
+    for (const std::string& text : unproved_sum_lines(from.found)) api.warn(text);
     if (is_of_key)
         api.warn("the last seal covers events up to " + std::to_string(api.caller().newest));
     return api.caller();
@@ -239,7 +249,7 @@ ExitCode write_reports(const CommandLine& line, ApiCalls& api, const auto& conne
     progress.clear();
     if (!salted) return fail(files.left_incomplete(salted.error()));
     const ExitCode code = written->finding ? fail(*written->finding) : ExitCode::success;
-    const std::string export_lacks = replayed ? lacking_details(replayed->tables()) : "";
+    const std::string export_lacks = replayed ? replayed->lacking_details() : "";
     return files.finish(written->source, export_lacks) ? code : ExitCode::error;
 }
 

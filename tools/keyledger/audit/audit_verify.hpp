@@ -21,6 +21,9 @@ namespace keyledger { inline namespace tools {
 // "good: ..." on standard output, with `more` below it, or what is wrong on standard error.
 ExitCode conclude(const CommandLine& line, const Verification& found, const std::string& more = {});
 
+// The verdict's lines about statements and daily sums that the events don't fully confirm.
+std::vector<std::string> unproved_sum_lines(const Verification& found);
+
 // The day of a time in UTC, as "2026-12-22".
 std::string audit_date(Timestamp time);
 

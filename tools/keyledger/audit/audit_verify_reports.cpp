@@ -9,10 +9,10 @@
 #include "ledger/proof/signers.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/audit/audit.hpp"
+#include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/offline/export_api.hpp"
 #include "tools/keyledger/offline/folder_proof.hpp"
-#include "tools/keyledger/offline/lacking_details.hpp"
 #include "tools/keyledger/offline/report_comparison.hpp"
 #include "tools/keyledger/report/report_flags.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
@@ -25,7 +25,7 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::size_t listed_files_max = 10'000;
-// Every server that can write this format also gives salts.
+// Every server that knows this format also gives salts.
 constexpr std::uint32_t first_format_with_salts = 6;
 
 // Null unless it is the name of a report's file.
@@ -62,12 +62,15 @@ public:
         const std::string signers =
             signer_lines(checkpoint_signers(from.note, from.keys), from.keys);
         for (const auto& text : filled_lines(signers)) findings_.note("export", std::string(text));
+        for (const std::string& text : unproved_sum_lines(from.found))
+            findings_.note("export", text);
         check_keys(view.keys, from);
         TRY(replay_as_author_saw(from, std::move(view)));
         folder_.replayed = &api_;
         folder_.whole_export =
             &whole_export_.emplace(from.directory, from.found.head.size, from.found.head.size);
         TRY(settle_moment());
+        check_claimed_program();
         settle_salts();
         ProgressLine progress;
         const auto written = run_report(api_, options_, api_.caller(), *this, progress);
@@ -88,6 +91,10 @@ public:
 
 private:
     std::string path_of(const std::string& file) const { return folder_.path + "/" + file; }
+
+    std::string noted_in_index(const std::string& name) const {
+        return listed_.contains("checkpoint") ? cell_at(listed_.at("checkpoint"), name) : "";
+    }
 
     bool expect(const std::string& file) {
         if (expected_.insert(file).second && !files_.contains(file))
@@ -160,38 +167,58 @@ private:
     // A server answers without what retention has removed, and so did version 0.4.0 from an export.
     Result<void, Failure> replay_as_author_saw(const VerifiedExport& from, ExportView view) {
         const bool used_all = folder_.is_from_export && folder_.names_periods;
-        const std::string lacked =
-            listed_.contains("checkpoint") ? cell_at(listed_.at("checkpoint"), "exportLacks") : "";
+        const std::string lacked = noted_in_index("exportLacks");
         const bool is_partial = std::ranges::any_of(
             from.found.removals, [](const auto& removal) { return removal.events > 0; });
         view.hides_removed_details = !used_all || (!lacked.empty() && !is_partial);
         TRY(api_.replay(from, std::move(view)));
-        if (!used_all || lacking_details(api_.tables()) == lacked) return {};
+        if (!used_all || api_.lacking_details() == lacked) return {};
         return Failure{
             "the reports are from an export that lacks other details than this one: "
             "verify them with the export that they were made from"};
     }
 
+    // Less is asked of a folder of version 0.4.0. That version can make reports from any newer
+    // server, so the ledger's format refutes the claim only for reports from an export.
+    void check_claimed_program() {
+        const bool has_newer_parts =
+            salts_ || options_.name == "statements" || options_.name == "unknown" ||
+            (folder_.is_from_export && api_.tables().known_format() >= first_format_with_salts);
+        if (has_newer_parts && !folder_.names_periods)
+            findings_.differs(folder_.path,
+                              "changed head: its program can't have written this folder");
+    }
+
+    // Each node records the newest format that it knows, even if the ledger stays in an older one.
+    bool servers_had_salts() const {
+        const Tables& tables = api_.tables();
+        return std::max(tables.known_format(), read_by_all(*tables.formats(), *tables.nodes())) >=
+               first_format_with_salts;
+    }
+
     // A forger would remove the salts, and then claim an author that has none.
     void settle_salts() {
-        const bool is_after_salts = api_.tables().known_format() >= first_format_with_salts;
         if (options_.name == "review") return;  // all of its values are in its proof
+        const std::string no_salts = "has no salts, so names and addresses may have been changed. ";
         if (salts_) {
             salts_->sort();
             folder_.personal =
                 &personal_.emplace(*salts_, api_, *whole_export_, options_.settled->seq);
-        } else if (folder_.is_from_export && !folder_.names_periods && is_after_salts) {
-            findings_.differs(folder_.path, "changed head: its program can't read this export");
         } else if (folder_.is_from_export) {
             folder_.doubt(
                 "index.json",
                 "says that the reports are from an export, so they show no personal values");
-        } else if (folder_.names_periods && is_after_salts) {
+        } else if (folder_.names_periods && noted_in_index("saltsRefused").empty()) {
             findings_.differs("index.json", "its salts were removed");
+        } else if (!servers_had_salts()) {
+            folder_.doubt("index.json", no_salts + "A server was too old to give them");
+        } else if (folder_.names_periods) {
+            were_salts_refused_ = true;
         } else {
-            folder_.doubt("index.json",
-                          "has no salts, so names and addresses may have been changed. "
-                          "Only version 0.4.0 and older ones leave them out");
+            folder_.doubt(
+                "index.json",
+                no_salts +
+                    "The server had them: ask for a folder made with the server's own version");
         }
     }
 
@@ -334,6 +361,11 @@ private:
                 counted(findings_.differences, "difference", "differences") + " from the export",
                 ExitCode::integrity};
         }
+        if (were_salts_refused_) {
+            return Failure{
+                "the names and addresses can't be verified, because index.json says that the "
+                "server refused their salts: ask for a new folder"};
+        }
         findings_.note("verified", "the reports match the export, apart from what is not checked");
         if (!findings_.is_printed) return Failure{"can't write the output"};
         return {};
@@ -349,6 +381,7 @@ private:
     ExportApi api_;
     std::optional<ExportLog> whole_export_;
     std::optional<FolderSalts> salts_;
+    bool were_salts_refused_ = false;
     std::optional<PersonalCheck> personal_;
     std::map<std::string, ReportComparison> comparisons_;
     ReportWriter discarded_{ReportForm::ndjson, {}, 0, [](std::string_view) { return true; }};

@@ -4,6 +4,7 @@
 #include "projections/history/past_erasures.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace keyledger { inline namespace tools {
 namespace {
@@ -35,8 +36,15 @@ PersonalCheck::PersonalCheck(const FolderSalts& salts, const ExportApi& replayed
                              const EventLog& whole_export, std::uint64_t as_of)
     : salts_(salts), replayed_(replayed), whole_export_(whole_export), as_of_(as_of) {
     const History& history = replayed.history();
-    for (const PastErasure& erasure : erasures_of(history, 0, history.log().next_seq()))
-        deleted_.add({erasure.times, erasure.values});
+    const Tables& tables = replayed.tables();
+    const std::vector<std::uint64_t> nodes = nodes_with_ledger(*tables.formats(), *tables.nodes());
+    for (const PastErasure& erasure : erasures_of(history, 0, history.log().next_seq())) {
+        const bool is_finished = std::ranges::all_of(nodes, [&](std::uint64_t node) {
+            return tables.retention()->has_erased(node, erasure.last + 1);
+        });
+        // Until then, a server may show a value and lose its salt a moment later.
+        (is_finished ? deleted_ : meanwhile_.deleted).add({erasure.times, erasure.values});
+    }
 }
 
 void PersonalCheck::add_stated(std::vector<Stated>& out, const Event& event) {
@@ -98,22 +106,21 @@ std::vector<PersonalCheck::Stated> PersonalCheck::candidates(const PersonalCell&
 }
 
 const PersonalCheck::Meanwhile& PersonalCheck::meanwhile() {
-    if (meanwhile_) return *meanwhile_;
-    meanwhile_ = Meanwhile{};
+    if (std::exchange(has_read_meanwhile_, true)) return meanwhile_;
     const auto cursor = whole_export_.scan(replayed_.history().log().next_seq());
     std::optional<Timestamp> end;
     for (LeafLinks links; const auto item = cursor->next();) {
         if (!read_links(item->leaf, links)) break;
         if (!end) end = links.time + folder_writing_max;
         if (links.time > *end) break;
-        meanwhile_->deleted.add({links.erased, links.erased_values});
+        meanwhile_.deleted.add({links.erased, links.erased_values});
         if (links.removal && links.removal->details == Details::reads)
-            meanwhile_->deleted.reads_until = links.removal->until;
+            meanwhile_.deleted.reads_until = links.removal->until;
         if (links.stream.kind != StreamKind::key || leaf_workspace(item->leaf) != system_slug)
             continue;
-        if (const auto event = decode(item->leaf, {})) add_stated(meanwhile_->admin_values, *event);
+        if (const auto event = decode(item->leaf, {})) add_stated(meanwhile_.admin_values, *event);
     }
-    return *meanwhile_;
+    return meanwhile_;
 }
 
 PersonalVerdict PersonalCheck::check(const PersonalCell& cell, const std::string& saved,

@@ -60,7 +60,8 @@ private:
     const EventLog& whole_export_;
     const std::uint64_t as_of_;
     Deleted deleted_;
-    std::optional<Meanwhile> meanwhile_;
+    Meanwhile meanwhile_;
+    bool has_read_meanwhile_ = false;
     // Neighboring cells and rows mostly ask for the same events.
     std::map<std::uint64_t, std::vector<Stated>> events_;
     std::map<KeyId, std::vector<Stated>> keys_;

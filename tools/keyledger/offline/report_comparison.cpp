@@ -196,7 +196,7 @@ std::string ReportComparison::personal_difference(const Row& right, const std::s
             break;
         case PersonalVerdict::deleted_meanwhile:
             if (folder_.is_strict) return but(", but it was deleted before its salt was read");
-            unchecked_.insert(name + " where it was deleted soon after the report");
+            unchecked_.insert(name + " where it was deleted before its salt was read");
             break;
         case PersonalVerdict::never_given:
             return but(", expected empty");
@@ -321,7 +321,9 @@ void ReportComparison::finish() {
     }
     const ReportParser& parsed = saved_.parsed();
     if (!parsed.problem.empty()) return findings.differs(file_, parsed.problem);
-    for (const std::string& note : parsed.notes) findings.note(file_, note);
+    if (parsed.is_respelled) findings.note(file_, "headers are spelled differently");
+    for (const std::string& note : parsed.notes)
+        folder_.is_strict ? findings.differs(file_, note) : findings.note(file_, note);
     for (const std::string& name : absent_)
         if (present_.contains(name)) findings.differs(file_, name + " is missing in some rows");
     compare_head();

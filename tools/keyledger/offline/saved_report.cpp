@@ -5,6 +5,7 @@
 #include "http/reports/report_kinds.hpp"
 #include "http/text/csv.hpp"
 #include "http/text/json_view.hpp"
+#include "http/text/wording.hpp"
 #include "tools/keyledger/input/json_size.hpp"
 
 #include <algorithm>
@@ -17,6 +18,8 @@ namespace {
 constexpr std::size_t held_cell_bytes_max = std::size_t{128} * 1024 * 1024;
 constexpr std::size_t cell_overhead_bytes = 100;
 constexpr std::size_t saved_notes_max = 100, noted_text_bytes_max = 200;
+// More than this could be made to look like rows of the report.
+constexpr std::size_t title_rows_max = 5, loose_cells_max = 2;
 
 // The same for "lastUsedAt", "Last Used At" and "LAST_USED_AT".
 std::string header_letters(std::string_view header) {
@@ -26,6 +29,21 @@ std::string header_letters(std::string_view header) {
         letters += next >= 'A' && next <= 'Z' ? static_cast<char>(next - 'A' + 'a') : next;
     }
     return letters;
+}
+
+// Whether a reader could take `header` for `name`. Punctuation doesn't count, and characters
+// outside ASCII may be invisible, or stand for up to half of its letters.
+bool resembles_header(std::string_view header, std::string_view name) {
+    const std::string wanted = header_letters(name);
+    std::size_t at = 0, same = 0, foreign = 0;
+    for (const char next : header_letters(header)) {
+        if (static_cast<unsigned char>(next) >= 0xC0) ++foreign;  // begins a character in UTF-8
+        if (next < 'a' || next > 'z') continue;
+        at = wanted.find(next, at);
+        if (at++ == wanted.npos) return false;
+        ++same;
+    }
+    return same + std::min(same, foreign) >= wanted.size();
 }
 
 std::string too_many_values_text() {
@@ -173,8 +191,7 @@ void ReportParser::take_record() {
     if (!head.empty() && cells[mark_column_].starts_with("# "))
         take_head_record(std::move(cells));
     else if (head.empty() || (columns_.empty() && filled == 1))
-        note("the title in line " + std::to_string(line_) + " is not checked",
-             record.substr(0, record.find_last_not_of(separator_) + 1));
+        take_title(std::move(cells));
     else if (columns_.empty())
         take_columns(cells);
     else
@@ -201,7 +218,7 @@ bool ReportParser::take_first_record(const std::vector<std::string>& cells) {
         std::vector<std::string> spelled = cells;
         spelled[mark_column_] = "# name";
         spelled[value_column_] = kind.name;
-        if (spelled != cells) note("headers are spelled differently");
+        if (spelled != cells) is_respelled = true;
         take_head_record(std::move(spelled));
         return true;
     }
@@ -215,8 +232,23 @@ void ReportParser::take_head_record(std::vector<std::string> cells) {
         count = value;
     else
         set(head, name, value);
-    if (std::ranges::count(cells, std::string()) != std::ssize(cells))
-        note("cells beside the head or the count are not checked");
+    std::erase(cells, std::string());
+    if (cells.size() > loose_cells_max)
+        fail("has more than " + std::to_string(loose_cells_max) + " cells beside `# " + name + "`");
+    if (!cells.empty()) note("cells beside the head or the count are not checked");
+}
+
+void ReportParser::take_title(std::vector<std::string> cells) {
+    std::erase(cells, std::string());
+    if (cells.empty()) return;
+    const std::string text = joined(cells, ", ");
+    const bool is_like_head = cells.size() > 1 && cells.front().find('#') != std::string::npos;
+    if (++titles_ > title_rows_max || cells.size() > loose_cells_max ||
+        text.size() > noted_text_bytes_max || is_like_head) {
+        return fail(std::string("is neither a short title nor the report's ") +
+                    (head.empty() ? "first line, `# name` and its value" : "headers"));
+    }
+    note("the title in line " + std::to_string(line_) + " is not checked", text);
 }
 
 void ReportParser::take_columns(const std::vector<std::string>& cells) {
@@ -227,7 +259,14 @@ void ReportParser::take_columns(const std::vector<std::string>& cells) {
             std::ranges::find(kind->columns, header_letters(cells[i]),
                               [](const Column& column) { return header_letters(column.member); });
         const bool is_known = known != kind->columns.end();
-        if (is_known && known->member != cells[i]) note("headers are spelled differently");
+        if (is_known && known->member != cells[i]) is_respelled = true;
+        for (const Column& column : kind->columns) {
+            if (!is_known && (resembles_header(cells[i], column.member) ||
+                              resembles_header(cells[i], column.title)))
+                return fail("has an added column " + std::to_string(i + 1) +
+                            " that could be taken for " + std::string(column.member) +
+                            ": give it another header");
+        }
         if (!is_known && !cells[i].empty())
             note("the added column " + std::to_string(i + 1) + " is not checked", cells[i]);
         is_named_.push_back(!cells[i].empty());

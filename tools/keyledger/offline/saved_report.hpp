@@ -34,7 +34,8 @@ public:
     std::deque<ReportCells> rows;  // that the caller hasn't taken yet
     std::optional<std::string> count;
     std::string problem;          // the first; it ends the parsing
-    std::set<std::string> notes;  // on what a reader has added to a table, or respelled
+    std::set<std::string> notes;  // on what a reader has added to a table
+    bool is_respelled = false;    // whether a header is written in another way
 
 private:
     void fail(const std::string& what);
@@ -46,6 +47,7 @@ private:
     void take_record();
     bool take_first_record(const std::vector<std::string>& cells);
     void take_head_record(std::vector<std::string> cells);
+    void take_title(std::vector<std::string> cells);
     void take_columns(const std::vector<std::string>& cells);
     void take_row(const std::vector<std::string>& cells);
     void note(const std::string& what, const std::string& text = {});
@@ -57,6 +59,7 @@ private:
     std::size_t depth_ = 0;
     std::size_t items_begin_ = 0;  // in text_, while the list of rows is open
     std::size_t head_bytes_ = 0, row_bytes_ = 0;
+    std::size_t titles_ = 0;
     char separator_ = 0;
     std::size_t mark_column_ = 0, value_column_ = 1;  // of records such as `# name,inventory`
     std::vector<std::string> columns_;                // with an empty name for one that was added

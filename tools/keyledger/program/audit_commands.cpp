@@ -93,7 +93,7 @@ constexpr CommandFlag watch_flags[] = {
 constexpr std::string_view report_outputs[] = {"csv"};
 constexpr CommandFlag report_flags[] = {
     // `audit report` takes all but this first one.
-    {"strict", "", "Also fail if the folder lacks salts or unknown periods, as older ones do"},
+    {"strict", "", "Also fail if the folder lacks salts or unknown periods, or has added notes"},
     from_export_flag,
     {"workspace", "SLUG", "Only this workspace"},
     {"since", "TIME",

@@ -86,7 +86,6 @@ Called<std::vector<std::string>> SaltCollector::fetch(ApiCalls& api, ProgressVie
     const std::size_t total = keys_.size() + events_.size();
     std::vector<std::string> pieces;
     for (std::size_t done = 0; done < total;) {
-        const bool is_first = done == 0;
         std::map<std::string, std::string> lists;
         for (std::size_t bytes = 0; done < total && bytes < salt_query_bytes; ++done) {
             const bool is_key = done < keys_.size();
@@ -96,10 +95,7 @@ Called<std::vector<std::string>> SaltCollector::fetch(ApiCalls& api, ProgressVie
             list.append(list.empty() ? "" : ",").append(id);
             bytes += id.size() + encoded_comma_bytes;
         }
-        const Called<> read =
-            api.walk_list("/v1/ledger/salts", Parameters(lists.begin(), lists.end()), walk);
-        if (!read && is_first && read.error().kind == FailureKind::not_found) return pieces;
-        if (!read) return read.error();
+        TRY(api.walk_list("/v1/ledger/salts", Parameters(lists.begin(), lists.end()), walk));
         progress.show({.doing = "read the salts of", .done = done, .things = "keys and events"});
         if (piece_.size() >= salt_piece_bytes && done < total)
             pieces.push_back(to_base64(std::exchange(piece_, {})));

@@ -17,7 +17,7 @@ class SaltCollector {
 public:
     // Notes what the writer shows from now on. The collector outlives it.
     void watch(ReportWriter& writer, const ReportKind& kind);
-    // At least one piece in base64, or none if the server is too old to have the route.
+    // At least one piece in base64.
     Called<std::vector<std::string>> fetch(ApiCalls& api, ProgressView& progress);
 
 private:

@@ -41,10 +41,12 @@ std::string as_saved_cell(std::string_view value) {
     value = value.substr(0, value.find_last_not_of(" \t\r\n") + 1);
     if (value == "TRUE") return "true";
     if (value == "FALSE") return "false";
-    std::string text = without_inner_guards(value);
-    std::ranges::replace(text, '\r', '\n');
-    const auto are_line_ends = [](char one, char next) { return one == '\n' && next == '\n'; };
-    text.erase(std::unique(text.begin(), text.end(), are_line_ends), text.end());
+    std::string text;
+    for (const char next : without_inner_guards(value)) {
+        const bool ends_line = next == '\r' || next == '\n';
+        if (ends_line) text.erase(text.find_last_not_of(" \t\n") + 1);
+        text += ends_line ? '\n' : next;
+    }
     return text;
 }
 
