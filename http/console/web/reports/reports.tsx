@@ -42,7 +42,7 @@ function addressOf(name: string, query: URLSearchParams): string {
 
 const everywhere = '*';
 
-// Returns '' for all workspaces. Reports that are about admins or the ledger begin with all of them.
+// Returns '' for all workspaces. Reports about admins or the ledger begin with all of them.
 function useCovered(kind?: Kind): string {
   const [{ only }] = useFilter(noFilter);
   const current = useWorkspace()?.slug ?? '';

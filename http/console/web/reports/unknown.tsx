@@ -7,8 +7,10 @@ import { address } from '../routes';
 import { text } from '../text';
 import { exact } from '../text/formats';
 
-const periodForm =
-  /^(\w+)(?: \((?:event (\d+)|(\d+) periods)\))?: (?:counts of (.+) are minimums|(.+) may be missing) from (the start|\S+) until (\S+)$/;
+const periodForm = new RegExp(
+  /^(\w+)(?: \((?:event (\d+)|(\d+) periods)\))?: /.source +
+    /(?:counts of (.+) are minimums|(.+) may be missing) from (the start|\S+) until (\S+)$/.source,
+);
 
 // Translates a word, or a list of them with commas.
 export function unknownWords(list: string): string {
