@@ -86,6 +86,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"http/api/identity", {"client", "api/keys"}},
     {"http/api/sso", {"client", "api/identity", "api/oauth"}},
     {"http/api/leaks", {"server", "api/keys", "api/oauth"}},
+    {"http/api/audit", {"text"}},
     {"http/api/reviews", {"api/audit"}},
     {"http/api/statements", {"text"}},
     {"http/api/edges", {"api/audit"}},
