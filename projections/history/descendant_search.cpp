@@ -66,8 +66,9 @@ bool is_added_role(const std::vector<RoleRule>& before, const std::vector<RoleRu
         return std::ranges::count(rule.claims, claim) > 0;
     };
     return std::ranges::none_of(before, [&](const RoleRule& old) {
-        return old == rule || (std::ranges::count(after, old) == 0 &&
-                               std::ranges::all_of(old.claims, is_required));
+        return old == rule ||
+               (std::ranges::count(after, old) == 0 && !role_grants_more(rule, old) &&
+                std::ranges::all_of(old.claims, is_required));
     });
 }
 

@@ -300,6 +300,14 @@ class Grants(LeaverCase):
         self.expect(self.offboard(self.leaver, endRules=True))
         self.assertEqual(self.groups(), ["admins"])
 
+    def test_a_rule_with_more_claims_is_hers_if_it_also_grants_more(self):
+        mine = {"claims": {"groups": "admins", "team": "hers"}, "role": "administrator"}
+        self.configure(roles=[*ROLES, {"claims": {"team": "hers"}, "role": "auditor"}])
+        self.write_rules(*ROLES, mine)
+        self.configure(roles=[ROLES[1], mine])
+        self.expect(self.offboard(self.leaver, endRules=True))
+        self.assertEqual(self.groups(), ["support"])
+
     def test_the_command_says_what_its_flags_have_not_ended(self):
         _, key = self.admin_by(self.root, ["keys:read"])
         self.write_rules(role_for("friends", "administrator"), *ROLES)
