@@ -10,7 +10,9 @@ namespace {
 
 void read_charge_body(Members& members, UnitsBody& into) {
     const JsonField meters = members.optional("meters");
-    into.units = members.required_if(!meters, "cost").whole_number(0, cost_max).value_or(0);
+    // JavaScript sends NaN as null, which must not become a charge of nothing.
+    const JsonField cost = meters ? members.given("cost") : members.required("cost");
+    into.units = cost.whole_number(0, cost_max).value_or(0);
     into.meters = read_meter_units(meters);
     read_remarks(members, into.remarks);
 }

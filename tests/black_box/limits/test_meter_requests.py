@@ -52,6 +52,11 @@ class MeterRequests(TerminalCase, MovedClockCase):
         self.assertEqual(set(self.read(self.ada)["limits"]), {"rateLimit", "keyRateLimit", "quota"})
         self.assertNotIn("namedLimits", self.patch(self.plan, namedLimits={"gone": None}))
 
+    def test_a_null_cost_is_refused_beside_meters_too(self) -> None:
+        answer = self.root.post(f"{self.ada}:charge", {"cost": None, "meters": {"emails": 1}})
+        self.assertEqual(answer.status, 400)
+        self.assertEqual(self.monthly("used"), [0])
+
     def test_a_customer_overrides_single_fields_and_the_past_stays(self) -> None:
         charged = self.root.post(f"{self.ada}:charge", {"meters": {"emails": 110}})
         self.patch(self.ada, namedLimits={"monthly": {"timeZone": "Asia/Tokyo"}})
