@@ -2361,7 +2361,7 @@ class KeyHistory:
         if event.time >= self.period.until:
             self.is_past_period, self.removal = True, None
         elif not is_before_period:
-            self.in_period += sum(row[2] >> 32 for row in event.rows if row[0:2] == self.key)
+            self.in_period += sum(row[2] >> 32 for row, _ in event.rows if row[0:2] == self.key)
 
     def tip(self):
         return self.revision, self.last, self.total
