@@ -164,13 +164,16 @@ class PartialExport(PrunedCase, ReportCase):
 
     def test_damage_in_an_archive_does_not_pass_to_the_next_export(self) -> None:
         old, new = shutil.copytree(self.archive, self.new_path()), self.new_path()
-        for path in (old / "tile/entries/000", old / "tile/0/000"):
+        # Which bundle has the removed checks depends on when they were flushed.
+        bundles = list(old.glob("tile/entries/[0-9][0-9][0-9]"))
+        for path in (*bundles, old / "tile/0/000"):
             path.write_bytes(path.read_bytes()[::-1])
         first = old / "tile/entries/000"
         self.assertIn("is damaged in", self.export(new, "--archive", old, status=ERROR).stderr)
         partial = self.exported("--archive", old)
-        honest = (self.archive / "tile/entries/000").read_bytes()
-        first.write_bytes(honest.replace(b"KL", b"kl", 1))
+        for path in bundles:
+            shutil.copyfile(self.archive / path.relative_to(old), path)
+        first.write_bytes(first.read_bytes().replace(b"KL", b"kl", 1))
         before = contents(old)
         self.export(new, "--archive", old)
         self.assertEqual(contents(old), before)
