@@ -86,9 +86,28 @@ void write_node(JsonWriter& writer, const ClusterNode& node, bool live, Timestam
     writer.end_object();
 }
 
+// The leader makes a new node a learner only a moment after the ledger has recorded it, but whoever
+// added the node expects to find it at once.
+ClusterStatus with_added_nodes(ClusterStatus cluster, const Tables& tables) {
+    if (cluster.leader != cluster.self) return cluster;
+    const auto recorded = tables.nodes();
+    for (const auto& [id, added] : *recorded) {
+        const auto listed = std::ranges::find(cluster.nodes, NodeId{id}, &ClusterNode::node);
+        if (added.removed || listed != cluster.nodes.end()) continue;
+        cluster.nodes.push_back({.node = NodeId{id},
+                                 .role = NodeRole::learner,
+                                 .edge = added.edge,
+                                 .api = added.api,
+                                 .peer = added.peer,
+                                 .format = tables.formats()->of(id),
+                                 .link_problem = {}});
+    }
+    return cluster;
+}
+
 // `self` is the node that the client asked, whichever one tells of the cluster.
 Responded answer_cluster(Exchange& exchange, const Tables& tables, int status) {
-    const ClusterStatus cluster = exchange.cluster->status();
+    const ClusterStatus cluster = with_added_nodes(exchange.cluster->status(), tables);
     const Timestamp now = system_clock().now();
     const NodeId passed_by{exchange.request.passed_by};
     const NodeId asked = passed_by == no_node ? cluster.self : passed_by;
@@ -242,9 +261,8 @@ ChangeOrProblem upgrade_format(AdminDoor& door, Exchange& exchange) {
             .end_object();
         return answer_json(exchange, 200, std::move(body));
     };
-    return AdminChange{.command = std::move(asked.command),
-                       .remarks = std::move(asked.remarks),
-                       .answer = answer};
+    return AdminChange{
+        .command = std::move(asked.command), .remarks = std::move(asked.remarks), .answer = answer};
 }
 
 }}  // namespace keyledger::http

@@ -216,7 +216,8 @@ class FullOfDeadEdges(ClusterCase):
         root = leader.root()
         edge = {"peer": gone.peer, "api": f"http://{gone.address}", "edge": True}
         for number in range(1, 99):
-            self.expect(root.post("/v1/cluster/nodes", edge | {"id": str(number)}), 201)
+            added = self.expect(root.post("/v1/cluster/nodes", edge | {"id": str(number)}), 201)
+            self.assertIn(str(number), [node["id"] for node in added["nodes"]])
         refused = root.post("/v1/cluster/nodes", edge | {"id": "99"})
         self.assertEqual(refused.json["rule"], "too_many_nodes")
         self.cluster.add()
