@@ -141,6 +141,14 @@ public:
         REQUIRE(run_until(context, [&] { return answer->has_value(); }));
         REQUIRE(std::holds_alternative<Receipt>(**answer));
     }
+    // Whether the leader sends new entries to everybody at once. It holds them back from a follower
+    // that hasn't acknowledged its first entry yet.
+    bool is_replicating() {
+        const auto leads = leader();
+        if (!leads) return false;
+        const std::vector<RaftMember> members = node(*leads).replica->engine().members();
+        return std::ranges::count(members, MemberState::replicating, &RaftMember::state) == 3;
+    }
     RunningNode& cut_leader() {
         REQUIRE(run_until(context, [&] { return leader().has_value(); }));
         cut = leader();
@@ -243,7 +251,8 @@ TEST_CASE("a voter shows changes during a slow sync, but its checkpoints wait fo
                          [&] { return node.tables.find_key(key_id(key)) != nullptr; });
     };
     REQUIRE(comes_to_show(2));
-    REQUIRE(run_until(given.context, [&] { return given.leader().has_value(); }));
+    // A leader can commit without its own disk only with both followers.
+    REQUIRE(run_until(given.context, [&] { return given.is_replicating(); }));
     RunningNode& leader = given.node(*given.leader());
 
     // Nothing may throw while the disk thread is held.
