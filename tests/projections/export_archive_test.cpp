@@ -95,6 +95,7 @@ TEST_CASE("an archive that is extended before each removal has all events") {
             CHECK(Exporter::wrong_with(next) == "");
         }
         archive = next;
+        ledger.end_day();
         ledger.summarize();
         REQUIRE(ledger.remove());
     }
@@ -111,6 +112,7 @@ TEST_CASE("a partial export keeps all that earlier exports have") {
     PrunedHistory ledger(seed);
     const Exporter exporter(ledger.history.log, true);
     const auto prune = [&] {
+        ledger.end_day();
         ledger.summarize();
         ledger.seal();
         REQUIRE(ledger.remove());

@@ -52,6 +52,11 @@ void PrunedHistory::seal() {
     history.commit({asked(SealStreamHeads{sealed})});
 }
 
+void PrunedHistory::end_day() {
+    history.clock.advance(24h);
+    day_end_ = midnight_of(history.clock.now());
+}
+
 void PrunedHistory::summarize() {
     const SummaryParts parts(history.log, history.tables);
     bool has_more = true;
@@ -70,7 +75,8 @@ bool PrunedHistory::remove() {
         state->newest_summary ? state->newest_summary->first_seq / 256 * 256 : 0;
     if (until <= state->removal(Details::uses).until) return false;
     history.clock.advance(49h);
-    const Timestamp before = midnight_of(history.clock.now() - 24h);
+    const Timestamp before =
+        std::exchange(day_end_, std::nullopt).value_or(midnight_of(history.clock.now() - 24h));
     history.commit(
         {asked(RemoveDetails{{.details = Details::uses, .until = until, .before = before}})});
     REQUIRE(history.tables.retention()->removal(Details::uses).until == until);

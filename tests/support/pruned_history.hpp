@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <random>
 #include <vector>
 
@@ -22,6 +23,10 @@ public:
     void steps(std::size_t count);
     // Seals the heads of all keys; other events come before the seal itself.
     void seal();
+    // Waits for the next day, as a server does before it summarizes and removes a day's checks.
+    // Without this, they are removed although no summary has their daily sums, which fails an
+    // audit.
+    void end_day();
     // A whole summary, with other events between its parts.
     void summarize();
     // Removes the uses before the newest summary, and says so first. False if there are none.
@@ -37,6 +42,7 @@ public:
 
 private:
     std::mt19937_64 engine_;
+    std::optional<Timestamp> day_end_;  // where the next removal ends
     StreamHeadsKeeper keeper_{{}, 0};
 };
 
