@@ -188,10 +188,14 @@ Called<> add_access(ReportRun& run, ReportWriter& writer, const Parameters& time
     if (scopes.empty()) scopes.emplace_back();
     for (const std::string& slug : slugs) {
         const std::string* asked = nullptr;
+        bool is_written = true;
+        const auto add = [&](const JsonValue& access) {
+            is_written = is_written && add_access_rows(writer, access, slug, asked, row);
+            ++run.done;
+        };
         const auto take = [&](const std::vector<JsonValue>& items) -> Called<ListStep> {
-            for (const JsonValue& access : items)
-                TRY(check_written(add_access_rows(writer, access, slug, asked, row)));
-            run.done += items.size();
+            for (const JsonValue& access : items) add(access);
+            TRY(check_written(is_written));
             run.show_progress("scopes of keys");
             return ListStep::go_on;
         };
@@ -209,7 +213,7 @@ Called<> add_access(ReportRun& run, ReportWriter& writer, const Parameters& time
                     add_member(ways.emplace_back(way), "keyId", json_text(text_at(way, "id")));
             };
             TRY(run.api.walk_list("/v1/access", parameters,
-                                  {.on_page = take, .on_members = keep_ways}));
+                                  {.on_page = take, .on_item = add, .on_members = keep_ways}));
             TRY(take(ways));
         }
     }

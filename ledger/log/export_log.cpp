@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::size_t known_bundles_max = 65'536;  // of 1 KiB each
 constexpr std::uint32_t entry_length_bytes = 2;
+constexpr std::uint32_t excerpts_count = 251, excerpt_bytes = 1024;
 
 bool has_few_rows(Family family) {
     return family == Family::meta || family == Family::tree;
@@ -63,15 +64,24 @@ std::optional<StoredEvent> ExportLog::read(std::uint64_t seq) const {
         if (status_) status_ = cursor.status();
     }
     if (!status_) return {};
-    StoredEvent event;
-    event.leaf.resize(starts[place + 1] - starts[place] - entry_length_bytes);
-    const std::string path = files_.place + tile_path(tile);
-    const Descriptor file(path, O_RDONLY | O_NONBLOCK);
-    if (!file.is_open() || ::pread(file.number(), event.leaf.data(), event.leaf.size(),
-                                   starts[place]) != std::ssize(event.leaf)) {
-        status_ = errno_fault("read", path);
-        return {};
+    const std::uint32_t begin = starts[place], end = starts[place + 1] - entry_length_bytes;
+    excerpts_.resize(excerpts_count);
+    Excerpt& held = excerpts_[index % excerpts_count];
+    if (held.bundle != index || begin < held.begin || end > held.begin + held.bytes.size()) {
+        const std::uint32_t bundle_end = starts.back() - entry_length_bytes;
+        held.bundle = index;
+        held.begin = begin;
+        held.bytes.resize(std::clamp(begin + excerpt_bytes, end, bundle_end) - begin);
+        const std::string path = files_.place + tile_path(tile);
+        const Descriptor file(path, O_RDONLY | O_NONBLOCK);
+        if (!file.is_open() || ::pread(file.number(), held.bytes.data(), held.bytes.size(),
+                                       begin) != std::ssize(held.bytes)) {
+            status_ = errno_fault("read", path);
+            return {};
+        }
     }
+    StoredEvent event;
+    event.leaf.assign(held.bytes, begin - held.begin, end - begin);
     if (disclosed_.contains(seq)) event.personal = disclosed_.at(seq);
     return event;
 }

@@ -79,6 +79,13 @@ private:
     mutable Result<void, LogFault> status_;
     // Where the entries of recently used bundles begin, so that `read` needn't load a whole one.
     mutable std::unordered_map<std::uint64_t, std::vector<std::uint32_t>> starts_;
+    // Recently read parts of bundles. Searches often read an event again, or the one after it.
+    struct Excerpt {
+        std::uint64_t bundle = 0;
+        std::uint32_t begin = 0;
+        std::string bytes;
+    };
+    mutable std::vector<Excerpt> excerpts_;
 };
 
 }}  // namespace keyledger::ledger

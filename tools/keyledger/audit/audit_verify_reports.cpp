@@ -43,6 +43,19 @@ std::string sha256_of_file(const std::string& path) {
     return to_hex(view_of(digest.take()));
 }
 
+// The parser knows the head of a JSON document only after all rows. Unless the file was saved
+// again, its first line has the head. The comparison checks the whole document later.
+ReportCells saved_head_of(const std::string& path) {
+    std::string start;
+    if (path.ends_with(".json")) InputFile(path).read(start, std::size_t{64} * 1024);
+    if (const std::size_t end = start.find(",\n\"items\":["); end != start.npos) {
+        ReportParser parser(false);
+        parser.add(start.substr(0, end) + "}");
+        if (parser.problem.empty() && !parser.head.empty()) return parser.head;
+    }
+    return SavedReport(path).find_head();
+}
+
 // Nothing in the folder is trusted: it only says which reports to recompute, and as of when.
 // Filters could hide rows, so they come from the auditor.
 class FolderCheck final : ReportSink {
@@ -64,6 +77,8 @@ public:
         for (const auto& text : filled_lines(signers)) findings_.note("export", std::string(text));
         for (const std::string& text : unproved_sum_lines(from.found))
             findings_.note("export", text);
+        for (const LostHistory& lost : from.found.losses)
+            findings_.note("lost history", to_text(lost));
         check_keys(view.keys, from);
         TRY(replay_as_author_saw(from, std::move(view)));
         folder_.replayed = &api_;
@@ -148,8 +163,7 @@ private:
         for (const auto& [kind, file] : reports_) {
             if (file.ends_with(".txt"))
                 return Failure{file + " is a table, which can't be verified: ask for JSON or CSV"};
-            if (files_.contains(file))
-                folder_.head.merge(ReportCells(SavedReport(path_of(file)).find_head()));
+            if (files_.contains(file)) folder_.head.merge(saved_head_of(path_of(file)));
         }
         if (!cell_at(folder_.head, "filters.address").empty())
             return Failure{"an export has no addresses to filter by"};
