@@ -1649,6 +1649,8 @@ class Customer:
         self.final_as_of = self.final_until = 0
         self.basis = event.seq  # `pending` depends on the rows from this event on
         self.is_lost, self.folded = False, set()
+        self.was_restored_without_rows = False
+        self.billable = collections.Counter()  # all positive amounts, less those of the final statements
         self.plan, self.plan_after = None, -math.inf  # unknown if an account had it before it was adopted
         self.tolerated = []  # why periods of the current posting match only within a tolerance
         self.trusted_until = -math.inf  # periods that have begun by then rest on an unproved book
@@ -1674,6 +1676,8 @@ class Customer:
         for part, amount in enumerate(amounts):
             if amount:
                 role = CUT if as_int64(amount) < 0 else USED if has_plan else RAISE
+                if role != CUT and part < 3:
+                    self.billable[line[0], part] += amount
                 plan = self.plan if role == USED else b""
                 self.book(event.seq, when, event.time, {(*line, plan, role, part): amount})
 
@@ -1793,7 +1797,8 @@ class Statements:
         elif self.unsaved_until and shows_restore(event):
             # Only a restore to an earlier point leaves the server without rows that its books need.
             for customer in self.customers.values():
-                customer.is_lost |= customer.basis < self.unsaved_until
+                if customer.basis < self.unsaved_until:
+                    customer.is_lost = customer.was_restored_without_rows = True
         elif event.type == "StatementsPosted":
             self.add_posting(event)
 
@@ -1842,6 +1847,13 @@ class Statements:
         require(follows, "that does not follow their previous one")
         customer.final_as_of, customer.final_until = as_of, period.until
         customer.folded |= period.folded
+        for (subject, _, _, _, part), amount in period.totals.items():
+            if subject != OWN_COUNTS and part < 3:
+                customer.billable[subject, part] -= amount
+        # The events don't say which rows a restored server still had, but it can't have had more than all.
+        if customer.was_restored_without_rows and self.last_removed < 0:
+            fits = all(as_int64(rest) >= 0 for rest in customer.billable.values())
+            require(fits, "with more units than the events have, which a restore can't explain")
         if customer.is_lost:
             self.unproved += 1
             return
@@ -2023,7 +2035,8 @@ def verify_export(directory, vkeys=(), kept=(), linked=None):
     if linked is not None:
         return f"signed by {signer}; it is part of {directory}, {signed_by(signers, given)}"
     lacks = f"; {len(missing)} tiles of hashes are missing, {missing[0]} first" if missing else ""
-    held = f", {len(kept)} earlier checkpoints match" if kept else ""
+    matches = "checkpoint matches" if len(kept) == 1 else "checkpoints match"
+    held = f", {len(kept)} earlier {matches}" if kept else ""
     for seal in chains.outdated:
         held += f"; event {seal.seq} is an outdated seal, and matches the key histories at event {seal.until}"
     if chains.reviews:

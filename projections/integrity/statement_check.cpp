@@ -73,6 +73,10 @@ void StatementCheck::add_booking(Customer& customer, std::uint64_t seq, Timestam
     for (std::uint32_t part = 0; part < StatementFigures::parts; ++part) {
         const std::int64_t amount = booking.amounts[part];
         if (amount == 0) continue;
+        if (amount > 0 && part < StatementFigures::moved) {
+            const bool is_meter = booking.subject == StatementFigures::Subject::meter;
+            add_booked(customer.billable[(is_meter ? StatementFigures::moved : 0) + part], amount);
+        }
         Role role = has_plan ? Role::used : Role::raise;
         if (amount < 0) role = Role::cut;
         const auto plan = role == Role::used ? std::string_view(*customer.plan) : "";
@@ -152,7 +156,11 @@ Result<void, std::string> StatementCheck::add(const Event& event) {
     // archive may still have them. Earlier releases show that restore only by a new origin.
     const auto* rotated = std::get_if<LogKeyRotated>(&event.body);
     if ((rotated && begins_other_ledger(*rotated)) || lost_history_in(event)) {
-        for (auto& [id, customer] : customers_) customer.is_lost |= customer.basis < unsaved_until_;
+        for (auto& [id, customer] : customers_) {
+            if (customer.basis >= unsaved_until_) continue;
+            customer.is_lost = true;
+            customer.was_restored_without_rows = true;
+        }
     }
     const auto* posted = std::get_if<StatementsPosted>(&event.body);
     if (!posted) return {};
@@ -182,6 +190,27 @@ Result<void, std::string> StatementCheck::add_posting(const Envelope& envelope,
     return {};
 }
 
+// The events don't say which rows a restored server still had, but it can't have had more than all.
+Result<void, std::string> StatementCheck::take_billable(Customer& customer,
+                                                        const StatementSums& sums) const {
+    const auto take = [&](std::size_t place, const BookedUnits& units) {
+        for (const std::int64_t amount : {units.cost, units.from_credits, units.overage})
+            add_booked(customer.billable[place++], amount, -1);
+    };
+    for (const StatementLine& line : sums.lines) {
+        take(0, line.used());
+        take(0, line.adjusted());
+    }
+    for (const MeterLine& line : sums.meter_lines) {
+        take(StatementFigures::moved, line.used);
+        take(StatementFigures::moved, line.adjusted);
+    }
+    if (customer.was_restored_without_rows && removed_end_ == 0 &&
+        std::ranges::min(customer.billable) < 0)
+        return std::string("with more units than the events have, which a restore can't explain");
+    return {};
+}
+
 bool StatementCheck::lacks_rows(const Customer& customer) const {
     return customer.is_lost || removed_end_ > std::max(customer.basis, needed_from_);
 }
@@ -198,6 +227,7 @@ Result<void, std::string> StatementCheck::add_final(Customer& customer,
     customer.final_as_of = as_of;
     customer.final_until = period.until;
     customer.folded.add(period);
+    TRY(take_billable(customer, period.sums));
     customer.is_lost = lacks_rows(customer);
     if (customer.is_lost) {
         ++found_.unproved;

@@ -32,6 +32,8 @@ private:
         Timestamp from{}, until = Timestamp::max();
         bool has(Timestamp time) const { return from <= time && time <= until; }
     };
+    // Units, those from credits, and overage: of all environments, and then of all meters.
+    using Billable = std::array<std::int64_t, std::size_t{2} * StatementFigures::moved>;
     struct Customer {
         std::string workspace{};
         PackedAmounts pending{};
@@ -42,6 +44,8 @@ private:
         Timestamp final_until{};
         std::optional<Timestamp> trusted_until{};  // the last start of a period taken on trust
         bool is_lost = false;                      // until its book is saved again
+        bool was_restored_without_rows = false;
+        Billable billable{};  // all positive amounts, less those of the final statements
         FoldedNames folded{};
         std::optional<std::string> plan{};  // unknown if an account had it before it was adopted
         Timestamp plan_after = Timestamp::min();
@@ -69,6 +73,7 @@ private:
                                         std::uint64_t as_of);
     Result<void, std::string> add_book(Customer& customer, const CustomerBook& book,
                                        std::uint64_t as_of);
+    Result<void, std::string> take_billable(Customer& customer, const StatementSums& sums) const;
     bool lacks_rows(const Customer& customer) const;
     // Both remove the period's amounts from the pending ones if they match.
     Result<void, std::string> take_period(Customer& customer, const Statement& period,

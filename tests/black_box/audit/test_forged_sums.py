@@ -1,5 +1,6 @@
 """Both verifiers refuse false statements and daily sums, even if the operator has signed them."""
 
+import json
 import pathlib
 import struct
 import tempfile
@@ -277,6 +278,10 @@ class ForgedSums(SumsCase):
         )
         self.both(0, self.partial(self.entries, self.removed_checks()), *words)
         export = self.export("--allow-removed")
+        source = "--export", export, "--key", (export / "partial/key").read_text().strip()
+        report = run_program("audit", "report", "statements", *source)
+        rows = [row for row in json.loads(report.stdout)["items"] if row["meter"] == "cost"]
+        self.assertEqual(sum(row["checksRemoved"] for row in rows), 4, rows)
         for path in (export, export / "partial"):
             self.both(0, path, *words)
 
@@ -331,6 +336,7 @@ class RestoredWithoutBooks(SumsCase):
         self.server.stop()
         self.restore_until(kept - 1)
         self.start()
+        self.do("ada", "charge", cost=4)
         self.end_week()
         self.server.stop()
 
@@ -346,3 +352,7 @@ class RestoredWithoutBooks(SumsCase):
     def test_a_statement_that_lacks_archived_checks_is_not_called_forged(self) -> None:
         self.assertEqual(self.statements()[-1].rows(LINES), [])
         self.both(0, self.signed(self.entries), "not recomputed: 2 statements", "records a restore")
+
+    def test_a_restore_does_not_excuse_units_that_no_event_has(self) -> None:
+        cost = self.statements()[0].rows(LINES)[0].word(COST)
+        self.refused({cost: 1}, "with more units than the events have")
