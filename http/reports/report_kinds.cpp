@@ -177,6 +177,7 @@ constexpr Column statements_report_columns[] = {
     {"FROM PLAN", "totalFromPlan"},
     {"FROM CREDITS", "totalFromCredits"},
     {"OVERAGE", "totalOverage"},
+    {"CHECKS REMOVED", "checksRemoved"},
     {"SEQ", "seq"},
     {"LINES", "lines"},
 };

@@ -4,6 +4,7 @@
 #include "http/reports/report_runs.hpp"
 #include "ledger/rules/statement_sums.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -52,19 +53,20 @@ Called<> add_stated_totals(JsonValue& row, const JsonValue& sums, JsonValue line
 
 // A row's ID is the one under which stripe_meter.py sends its units.
 JsonValue begin_statement_row(const JsonValue& event, const JsonValue& statement,
-                              const std::string& meter) {
+                              const std::string& meter, bool are_checks_removed) {
     JsonValue row = json_object();
     const std::string id = text_at(statement, "id");
     add_member(row, "id", json_text(meter == "cost" ? id : id + "." + meter));
     copy_members(row, event, {"seq", "workspace"});
     copy_members(row, statement, {"customer", "from", "until", "plan", "status"});
     add_member(row, "meter", json_text(meter));
+    add_member(row, "checksRemoved", json_truth(are_checks_removed));
     return row;
 }
 
 Called<> add_statement_rows(ReportWriter& writer, const JsonValue& event,
-                            const JsonValue& statement) {
-    JsonValue row = begin_statement_row(event, statement, "cost");
+                            const JsonValue& statement, bool are_checks_removed) {
+    JsonValue row = begin_statement_row(event, statement, "cost", are_checks_removed);
     const JsonValue* const lines = statement.find("lines");
     TRY(add_stated_totals(row, statement, lines ? *lines : JsonValue{}));
     copy_members(row, statement, {"included", "plans", "environments", "adjustmentsByEnvironment"});
@@ -75,7 +77,7 @@ Called<> add_statement_rows(ReportWriter& writer, const JsonValue& event,
         JsonValue own_lines = json_array({});
         for (const JsonValue& line : items_at(statement, "meterLines"))
             if (text_at(line, "meter") == meter.name) own_lines.items.push_back(line);
-        row = begin_statement_row(event, statement, meter.name);
+        row = begin_statement_row(event, statement, meter.name, are_checks_removed);
         TRY(add_stated_totals(row, meter, std::move(own_lines)));
         TRY(check_written(writer.add(row)));
     }
@@ -85,6 +87,9 @@ Called<> add_statement_rows(ReportWriter& writer, const JsonValue& event,
 Called<ListStep> add_posted_statements(ReportRun& run, ReportWriter& writer,
                                        const std::vector<JsonValue>& events) {
     const ReportSource& source = run.source;
+    const auto removal = std::ranges::find_if(run.unknown.all(), [](const UnknownPeriod& period) {
+        return period.cause == UnknownCause::retention && period.missing == lacks_checks;
+    });
     for (const JsonValue& event : events) {
         const std::optional<std::uint64_t> seq = number_at(event, "seq");
         const JsonValue* const posted = member_at(event, "data.final");
@@ -97,7 +102,10 @@ Called<ListStep> add_posted_statements(ReportRun& run, ReportWriter& writer,
                 return call_failure("the server's response has a statement without a period");
             if (source.since && *until <= *source.since) continue;
             if (source.until && *from >= *source.until) continue;
-            TRY(add_statement_rows(writer, event, statement));
+            const bool are_checks_removed = removal != run.unknown.all().end() &&
+                                            *seq >= source.caller.archived.end &&
+                                            *from <= removal->until;
+            TRY(add_statement_rows(writer, event, statement, are_checks_removed));
             ++run.done;
         }
     }

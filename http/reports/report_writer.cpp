@@ -1,5 +1,6 @@
 #include "http/reports/report_writer.hpp"
 
+#include "http/reports/unknown_text.hpp"
 #include "http/text/csv.hpp"
 #include "http/text/wording.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -46,6 +47,18 @@ const JsonValue* value_in(std::span<const MemberRef> members, std::string_view n
 // Whether it shows a member of the item itself, as it is.
 bool is_plain_column(const Column& column) {
     return !column.text && column.member.find('.') == column.member.npos;
+}
+
+// Gives each unknown period of a title its own line.
+void add_head_lines(Table& lines, const std::string& name, const std::string& text) {
+    std::size_t end = name == "title" ? text.find(unknown_mark) : text.npos;
+    lines.rows.push_back({name, text.substr(0, end)});
+    for (std::string_view separator = unknown_mark; end != text.npos;) {
+        const std::size_t begin = end + separator.size();
+        separator = "; ";
+        end = text.find(separator, begin);
+        lines.rows.push_back({std::string(), "Unknown: " + text.substr(begin, end - begin)});
+    }
 }
 
 }  // namespace
@@ -108,7 +121,7 @@ std::string ReportWriter::head_text(const JsonValue& head) const {
     const auto leaves = leaves_of(head);
     if (form_ == ReportForm::table) {
         Table lines;
-        for (const auto& [name, value] : leaves) lines.rows.push_back({name, cell_text(value)});
+        for (const auto& [name, value] : leaves) add_head_lines(lines, name, cell_text(value));
         return table_text(lines, 0) + "\n";
     }
     std::string out;

@@ -93,6 +93,9 @@ Called<> run_lists(ReportRun& run, std::span<const BegunReport> reports) {
             return call_failure("this report needs a key that isn't bound to a workspace",
                                 FailureKind::not_authorised);
         }
+        if (report.kind.report == Report::statements && !run.source.caller.has_newest_filters &&
+            run.api.get("/v1/events?type=StatementsPosted&limit=1").status == 400)
+            return call_failure("the server has no statements: it is older than version 0.4.0");
     }
     TRY(read_unknown_periods(run, facts));
     std::vector<BegunReport> of_keys;
@@ -184,11 +187,14 @@ Called<WrittenReports> run_report(ApiCalls& api, const ReportOptions& options,
     ReportRun run{.api = api, .source = source, .progress = progress};
     TRY(options.subject ? run_with_proof(run, reports.front(), sink.open_proof())
                         : run_lists(run, reports));
-    // As JSON, a review has only what its receipts prove.
-    if (options.name == "review") {
-        const std::string periods =
-            unknown_text(periods_touching(run.unknown, source, Report::review));
-        if (!periods.empty()) sink.say_left_out("unknown to the ledger: " + periods);
+    // As JSON, a review has only what its receipts prove. A folder's titles are out of sight.
+    if (options.name == "review" || (options.allows_several && !options.subject)) {
+        const Report about = options.name == all_name ? Report::integrity : chosen.front()->report;
+        std::vector<UnknownPeriod> periods = periods_touching(run.unknown, source, about);
+        if (about != Report::review)
+            std::erase_if(periods,
+                          [](const auto& one) { return one.cause > UnknownCause::recovery; });
+        if (!periods.empty()) sink.say_left_out("unknown to the ledger: " + unknown_text(periods));
     }
     return WrittenReports{source, run.finding};
 }

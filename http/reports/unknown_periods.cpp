@@ -74,11 +74,13 @@ void UnknownPeriods::take_gap(const JsonValue& event, const JsonValue& data) {
     record.envelope.request_id = text_at(event, "requestId");
     record.body = UsageGap{.from = gap.from, .until = gap.until};
     const LostHistory lost = lost_history_in(record).value_or(LostHistory{});
+    // The detail leaves out the record's own times, because finish() may extend the period.
+    const std::string told = to_text(lost);
     add({.cause = lost.cause == LossCause::restore ? UnknownCause::restore : UnknownCause::recovery,
          .from = gap.from,
          .until = gap.until,
          .seq = gap.seq,
-         .detail = to_text(lost),
+         .detail = told.substr(0, told.find(';')),
          .kept = lost.kept});
 }
 
@@ -169,17 +171,22 @@ void UnknownPeriods::add_node_gap(const Gap& gap, std::uint64_t start,
                          .node = gap.node,
                          .detail = "the node's last checks may not have been recorded"};
     // The run in which a backup was made has no end in that backup, though it didn't crash.
+    std::string part_of;
     for (const UnknownPeriod& loss : losses) {
-        if (start < loss.kept && loss.kept <= gap.seq && gap.from <= loss.until)
+        if (start < loss.kept && loss.kept <= gap.seq && gap.from <= loss.until) {
             period.cause = loss.cause;
+            period.seq = loss.seq;
+            part_of = "part of the loss of event " + std::to_string(loss.seq.value_or(0)) + ": ";
+        }
     }
+    period.detail.insert(0, part_of);
     add(period);
     period.missing = lacks_requests | lacks_reads;
     period.from = std::clamp(starts_.at(start), gap.from - repeats_wait_max, gap.from);
     period.has_minimums = true;
-    period.detail =
-        "counts are minimums: the node's last requests and reads, and up to an hour of "
-        "their repeats, may not have been recorded";
+    period.detail = part_of +
+                    "counts are minimums: the node's last requests and reads, and up to an hour of "
+                    "their repeats, may not have been recorded";
     add(std::move(period));
 }
 

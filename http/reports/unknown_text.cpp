@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <tuple>
 #include <utility>
 
 namespace keyledger { inline namespace http {
@@ -56,6 +55,25 @@ std::string unknown_period_text(const UnknownPeriod& period, std::size_t merged)
     text += " until " + (period.until == Timestamp::max() ? "now" : to_rfc3339(period.until));
     if (period.cause == UnknownCause::not_visible) text += ", because " + period.detail;
     return text;
+}
+
+// Joins a restore or recovery with the gaps that it caused, so that it is named once.
+std::vector<UnknownPeriod> with_whole_losses(const std::vector<UnknownPeriod>& periods) {
+    std::vector<UnknownPeriod> wholes;
+    std::map<std::optional<std::uint64_t>, std::size_t> place_by_seq;
+    for (const UnknownPeriod& period : periods) {
+        if (period.cause > UnknownCause::recovery ||
+            place_by_seq.emplace(period.seq, wholes.size()).second) {
+            wholes.push_back(period);
+            continue;
+        }
+        UnknownPeriod& whole = wholes[place_by_seq.at(period.seq)];
+        whole.missing |= period.missing;
+        whole.from = std::min(whole.from, period.from);
+        whole.until = std::max(whole.until, period.until);
+        whole.has_minimums = whole.has_minimums && period.has_minimums;
+    }
+    return wholes;
 }
 
 // Which of the facts that the period lacks could change the report.
@@ -160,10 +178,10 @@ std::vector<UnknownPeriod> periods_touching(const UnknownPeriods& unknown,
 }
 
 std::string unknown_text(const std::vector<UnknownPeriod>& periods) {
-    // A restore comes before the gaps that it caused, and is never merged with them.
-    std::map<std::tuple<UnknownCause, bool, unsigned>, std::vector<const UnknownPeriod*>> groups;
-    for (const UnknownPeriod& period : periods)
-        groups[{period.cause, !period.kept, period.missing}].push_back(&period);
+    const std::vector<UnknownPeriod> wholes = with_whole_losses(periods);
+    std::map<std::pair<UnknownCause, unsigned>, std::vector<const UnknownPeriod*>> groups;
+    for (const UnknownPeriod& period : wholes)
+        groups[{period.cause, period.missing}].push_back(&period);
     std::vector<std::string> texts;
     for (const auto& [kind, group] : groups) {
         const std::size_t merged =
@@ -196,8 +214,12 @@ void name_unknown_periods(JsonValue& head, const UnknownPeriods& unknown,
                           const ReportSource& source, Report report, Timestamp begin) {
     if (report == Report::unknown) return;
     const std::string periods = unknown_text(periods_touching(unknown, source, report, begin));
-    for (JsonValue& member : head.items)
-        if (member.name == "title" && !periods.empty()) member.text.append(unknown_mark) += periods;
+    for (JsonValue& member : head.items) {
+        if (member.name != "title") continue;
+        if (report == Report::statements && unknown.lacks_details(source.caller.archived.end))
+            member.text += ". Rows marked checksRemoved may need an archive to be proved";
+        if (!periods.empty()) member.text.append(unknown_mark) += periods;
+    }
     if (report == Report::requests) {
         add_member(head, "recordedSince", json_time(unknown.requests_since));
         add_member(head, "counts",

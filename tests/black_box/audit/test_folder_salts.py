@@ -219,7 +219,8 @@ class Salts(SaltCase):
             self.assertIn(note, said)
         for old, new in (("adele", "grace"), ("OWNER", "Remark"), ("Notes", "Status")):
             self.check(self.forged(path.parent, path.name, old, new), self.export, status=INTEGRITY)
-        for header in ("\u043ewner", "owner\u200b", "Owner*", "Last used"):
+        doubles = "0wner", "ovvner", "ld", "\uff29\uff24", "\u039d\u0410\u041c\u0415"
+        for header in ("\u043ewner", "owner\u200b", "Owner*", "Last used", *doubles):
             forged = self.forged(path.parent, path.name, "Notes", header)
             self.assertIn("could be taken for", self.check(forged, self.export, status=INTEGRITY))
         for header in ("Prüfer", "备注", "Owner confirmed?"):

@@ -74,11 +74,17 @@ class AfterARestore(PeriodCase):
         (period,) = (item for item in items if "changes" in item["missing"])
         self.assertTrue(period["from"] <= created <= period["until"], period)
         named = f"restore (event {period['seq']})"
-        folder = self.save("all")
+        self.assertEqual({item["seq"] for item in items}, {period["seq"]})
+        self.assertNotIn("anything from", period["detail"])
+        for name in ("inventory", "requests"):
+            self.assertEqual(self.periods(name).count("restore"), 1)
+        folder = self.new_path()
+        self.assertIn(named, self.cli("audit", "report", "all", "--to", folder).stderr)
         for name in ALL:
             self.assertIn(named, (folder / f"{name}.json").read_text(), name)
         self.assertIn(named, self.periods("privileged", "--as-of", created))
-        self.assertIn(named, self.cli("audit", "report", "privileged", "-o", "table").stdout)
+        table = self.cli("audit", "report", "privileged", "-o", "table").stdout
+        self.assertIn(f"  Unknown: {named}", table)
         self.assertIn(named, self.cli("audit", "report", "key", hidden.id, status=NOT_FOUND).stderr)
         for kept, status, result in ((early, 0, "good"), (lost, INTEGRITY, "bad")):
             said = self.cli("audit", "report", "integrity", "--checkpoint", kept, status=status)
@@ -93,7 +99,9 @@ class AfterARestore(PeriodCase):
         ]
         source = self.source()
         for one in (folder, *others):
-            self.check(one, source)
+            self.assertIn(f"lost history: {period['detail']}", self.check(one, source))
+        verdict = self.offline("verify", "--file", source[1]).stdout
+        self.assertGreaterEqual(verdict.partition("\nnewest event: ")[2], period["until"])
 
 
 class InAnOlderFormat(PeriodCase):

@@ -146,6 +146,8 @@ class PartialExport(PrunedCase, ReportCase):
             said = run_program("audit", "report", "statements", *flags).stderr
             for text in (said, self.offline(export, "verify-reports", folder)):
                 self.assertEqual("not recomputed: " in text, export == partial, text)
+            title = json.loads((folder / "statements.json").read_text())["report"]["title"]
+            self.assertEqual("checksRemoved" in title, export == partial)
         self.offline(whole, "verify-reports", folders[partial])
         source = ("--export", self.exported(), "--key", self.vkey)
         refused = run_program("audit", "verify-reports", folders[whole], *source)

@@ -234,11 +234,14 @@ std::string audit_date(Timestamp time) {
 
 ExitCode conclude(const CommandLine& line, const Verification& found, const std::string& more) {
     if (found.wrong) return say(line, to_text(*found.wrong), verdict_code(found.wrong->what));
+    // An outdated copy verifies too, so the reader must see where it ends.
+    const std::string newest =
+        found.head.size == 0 ? "" : "newest event: " + to_rfc3339(found.newest) + "\n";
     return show("verified: " + grouped(found.head.size) + " events, " + grouped(found.keys) +
                 " keys, root " + to_base64(view_of(found.head.root)) + "\n" +
                 told_of_removals(found.removals) + told_of_erasures(found.erased_events) +
                 outdated_seal_lines(found.outdated_seals) + recomputed_lines(found) +
-                lost_history_lines(found.losses) + more);
+                lost_history_lines(found.losses) + more + newest);
 }
 
 ExitCode run_audit_verify(const CommandLine& line) {

@@ -90,7 +90,7 @@ std::string not_erased_text(const JsonValue& erasure) {
         text += "  " + (kind == kinds.end() ? cell_text(&code) : std::string(kind->text)) + '\n';
     }
     for (const JsonValue& copy : items_at(erasure, "feedCopies"))
-        text += "    " + feed_copy_text(copy) + '\n';
+        text += "\nTo do: " + feed_copy_text(copy) + '\n';
     return text;
 }
 

@@ -96,6 +96,9 @@ ExitCode run_keys_offboard(Api& api) {
     if (needs_review && (line.has("end-widened") || line.has("end-rules")))
         api.fail("warning: offboarding doesn't end what is marked review; go through those rows",
                  ExitCode::success);
+    else if (needs_review && is_preview)
+        api.fail("note: --end-widened and --end-rules may end some of the rows to review",
+                 ExitCode::success);
     if (!leaves_rule) return ExitCode::success;
     return api.fail(std::string(is_preview ? "warning: " : "the rest has ended, but ") +
                         "the rules marked would_widen stay, because removing them could give "

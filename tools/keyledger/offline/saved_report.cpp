@@ -9,6 +9,7 @@
 #include "tools/keyledger/input/json_size.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
@@ -29,6 +30,58 @@ std::string header_letters(std::string_view header) {
         letters += next >= 'A' && next <= 'Z' ? static_cast<char>(next - 'A' + 'a') : next;
     }
     return letters;
+}
+
+// The small ASCII letter that a character looks like, or 0.
+char lookalike_letter(char32_t code) {
+    // Each letter is followed by its Cyrillic, Greek and ASCII doubles.
+    static constexpr std::u32string_view doubles[] = {
+        U"a\u0410\u0430\u0391\u03B1",
+        U"b\u0412\u042C\u0392",
+        U"c\u0421\u0441",
+        U"d\u0501",
+        U"e\u0415\u0435\u0395",
+        U"h\u041D\u04BB\u0397",
+        U"i\u0406\u0456\u04C0\u0399\u03B9\u0131l1|",
+        U"j\u0408\u0458",
+        U"k\u041A\u043A\u039A\u03BA",
+        U"m\u041C\u039C",
+        U"n\u039D",
+        U"o\u041E\u043E\u039F\u03BF0",
+        U"p\u0420\u0440\u03A1\u03C1",
+        U"q\u051B",
+        U"s\u0405\u04555",
+        U"t\u0422\u03A4",
+        U"u\u03C5",
+        U"v\u03BD",
+        U"w\u051C\u051D",
+        U"x\u0425\u0445\u03A7",
+        U"y\u0423\u0443\u03A5",
+    };
+    if (code >= 0xFF01 && code <= 0xFF5E) code -= 0xFEE0;                         // full width
+    if (code >= 0x1D400 && code <= 0x1D6A3) code = U'a' + (code - 0x1D400) % 26;  // mathematical
+    if (code >= U'A' && code <= U'Z') code += U'a' - U'A';
+    for (const std::u32string_view alike : doubles)
+        if (alike.find(code) != alike.npos) return static_cast<char>(alike.front());
+    return code >= U'a' && code <= U'z' ? static_cast<char>(code) : '\0';
+}
+
+// The same for "owner", "0wner" and "ovvner". `header` is valid UTF-8.
+std::string header_shape(std::string_view header) {
+    std::string shape;
+    for (std::size_t at = 0; at < header.size();) {
+        const auto lead = static_cast<unsigned char>(header[at++]);
+        const int length = std::countl_one(lead);
+        char32_t code = lead & (0x7FU >> length);
+        for (int i = 1; i < length && at < header.size(); ++i)
+            code = (code << 6) | (static_cast<unsigned char>(header[at++]) & 0x3FU);
+        const char letter = lookalike_letter(code);
+        if (letter == 'm' || letter == 'w')
+            shape += letter == 'm' ? "rn" : "vv";
+        else if (letter != 0)
+            shape += letter;
+    }
+    return shape;
 }
 
 // Whether a reader could take `header` for `name`. Punctuation doesn't count, and characters
@@ -260,8 +313,11 @@ void ReportParser::take_columns(const std::vector<std::string>& cells) {
                               [](const Column& column) { return header_letters(column.member); });
         const bool is_known = known != kind->columns.end();
         if (is_known && known->member != cells[i]) is_respelled = true;
+        const std::string shape = header_shape(cells[i]);
         for (const Column& column : kind->columns) {
-            if (!is_known && (resembles_header(cells[i], column.member) ||
+            const bool has_its_shape = !shape.empty() && (shape == header_shape(column.member) ||
+                                                          shape == header_shape(column.title));
+            if (!is_known && (has_its_shape || resembles_header(cells[i], column.member) ||
                               resembles_header(cells[i], column.title)))
                 return fail("has an added column " + std::to_string(i + 1) +
                             " that could be taken for " + std::string(column.member) +

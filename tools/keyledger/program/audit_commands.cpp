@@ -145,10 +145,9 @@ constexpr CommandRow rows[] = {
      .words = "audit export",
      .summary = "Export the event history, one event per line",
      .about =
-         "Reads a data directory that no server is using. Prints one JSON document per line: "
-         "events\n"
-         "in the format of GET /v1/events (ndjson), CloudEvents 1.0, or OCSF 1.8.0. Changes no\n"
-         "files.\n\n"
+         "Prints one JSON document per line: events in the format of GET /v1/events (ndjson),\n"
+         "CloudEvents 1.0, or OCSF 1.8.0. For these formats, it reads a data directory that no\n"
+         "server is using. Changes no files.\n\n"
          "--format tiles exports the whole signed ledger, even while a server runs, as a C2SP\n"
          "tlog-tiles directory with checkpoint and key. tools/verify_export.py and other C2SP "
          "tools\n"
@@ -258,7 +257,8 @@ constexpr CommandRow rows[] = {
          "  access         which keys could use which scopes between --since and --until\n"
          "  requests       admin requests and sign-ins: caller, address, route and outcome\n"
          "  all            all of the above, as files (--to)\n"
-         "  statements     final statements, a row for each meter, to compare with invoices\n"
+         "  statements     final statements, to compare with invoices: a row for `cost`, and\n"
+         "                 one for each other meter\n"
          "  unknown        periods for which the ledger may lack something, as after a restore;\n"
          "                 the title of every other report names those that affect it\n"
          "  key KEY        the full history of one key, each event verified against its proof;\n"

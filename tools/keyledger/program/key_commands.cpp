@@ -272,7 +272,8 @@ constexpr CommandRow rows[] = {
          "Changing --resource or --not-before needs format 3, which older versions can't open.\n"
          "So do accounts, calendar quotas and --allowed-origin. The origins that you give\n"
          "replace the key's list. A new quota window or time zone doesn't refill the quota.\n"
-         "For several keys at once, only --expires-at can be changed.\n",
+         "For several keys at once, only --expires-at can be changed.\n"
+         "To change the scopes, use `keyledger keys scopes`.\n",
      .example =
          "keyledger keys update key_01J00000000000000000000000 --name second --rate-limit 600/1m\n"
          "keyledger keys update key_01J00000000000000000000000 --quota 500/day --time-zone "
