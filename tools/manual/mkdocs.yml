@@ -22,6 +22,7 @@ theme:
       toggle: {icon: material/brightness-4, name: Follow the system}
   features:
     - content.code.copy
+    - content.tabs.link
     - navigation.footer
     - navigation.tabs
     - toc.follow
@@ -33,9 +34,12 @@ plugins:
       pipeline: [trimmer, stopWordFilter]
 markdown_extensions:
   - attr_list
+  - meta
   - tables
   - pymdownx.highlight
   - pymdownx.superfences
+  - pymdownx.tabbed:
+      alternate_style: true
   - toc:
       permalink: true
       toc_depth: 3
