@@ -260,8 +260,11 @@ def open_note(note, vkeys):
         _, name, text = line.split(" ")
         signatures.append((name, bytes_of(text)))
         require(len(signatures[-1][1]) >= 5, f"a signature by {name} is incomplete")
-    for name, key_id, public in map(key_of, vkeys):
-        require(origin == name, f"the checkpoint belongs to the ledger {origin}, not to {name}")
+    keys = list(map(key_of, vkeys))
+    own = [key for key in keys if key[0] == origin]  # a restore can rename the ledger
+    if keys and not own:
+        raise Wrong(f"the checkpoint belongs to the ledger {origin}, not to {keys[0][0]}")
+    for name, key_id, public in own:
         for signer, data in signatures:
             if signer == name and data[:4] == key_id:
                 good = len(data) == 68 and is_signed(public, data[4:], parts[1].encode())

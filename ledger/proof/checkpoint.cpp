@@ -84,12 +84,12 @@ std::optional<SignedCheckpoint> open_checkpoint(std::string_view note_bytes,
                                                 std::span<const VerifierKey> log) {
     auto note = parse_note(note_bytes);
     if (!note) return std::nullopt;
-    if (check_signatures(*note, log).verdict != NoteVerdict::good) return std::nullopt;
     auto checkpoint = parse_checkpoint(note->text);
     if (!checkpoint) return std::nullopt;
-    for (const VerifierKey& key : log) {
-        if (checkpoint->origin != key.name) return std::nullopt;
-    }
+    // A restore can rename the log. Its keys then have two names, and each signs only for its own.
+    std::vector<VerifierKey> own(log.begin(), log.end());
+    std::erase_if(own, [&](const VerifierKey& key) { return key.name != checkpoint->origin; });
+    if (check_signatures(*note, own).verdict != NoteVerdict::good) return std::nullopt;
     return SignedCheckpoint{.checkpoint = std::move(*checkpoint), .note = std::move(*note)};
 }
 

@@ -81,7 +81,10 @@ class Keys(ForgeryCase):
         self.bad(run_script(self.forged))
         older = Signer(self.signer.name, b"o" * 32)
         self.good(run_script("--key", older.vkey, self.forged, "--key", self.vkey))
-        self.bad(run_script("--key", Signer("other", b"o" * 32).vkey, "--key", self.vkey, self.forged))
+        other = ("--key", Signer("other", b"o" * 32).vkey)
+        self.bad(run_script(*other, self.forged))
+        said = self.good(run_script(*other, "--key", self.vkey, self.forged))
+        self.assertIn("not every given key has signed", said)
 
     def test_what_is_no_key_is_said(self):
         name, key_id, raw = self.vkey.split("+", 2)

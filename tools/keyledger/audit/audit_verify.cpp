@@ -33,23 +33,13 @@ struct Published {
     std::string problem;
 };
 
-// Keys of two logs may be given, where this one goes on from the other.
-CheckpointFile read_by_any(const std::string& file, const std::vector<VerifierKey>& keys) {
-    CheckpointFile read = read_checkpoint_file(file, keys);
-    for (const VerifierKey& key : keys) {
-        if (read.status) break;
-        if (auto by_one = read_checkpoint_file(file, key); by_one.checkpoint) return by_one;
-    }
-    return read;
-}
-
 Published published(const CommandLine& line, const std::string& data,
                     const std::vector<VerifierKey>& keys) {
     Published found;
     std::vector<std::string> files{checkpoint_path(data)};
     if (const auto kept = line.value("checkpoint")) files.push_back(*kept);
     for (const std::string& file : files) {
-        const CheckpointFile read = read_by_any(file, keys);
+        const CheckpointFile read = read_checkpoint_file(file, keys);
         if (read.checkpoint) {
             found.trees.push_back(read.checkpoint->checkpoint.tree);
             found.notes.emplace_back(file, to_text(read.checkpoint->note));

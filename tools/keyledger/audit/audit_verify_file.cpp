@@ -1,6 +1,7 @@
 #include "http/reports/audit_bundle.hpp"
 #include "http/reports/review_report.hpp"
 #include "http/requests/field_reader.hpp"
+#include "ledger/log/export_directory.hpp"
 #include "ledger/log/format_row.hpp"
 #include "ledger/proof/receipt.hpp"
 #include "ledger/proof/saved_note.hpp"
@@ -85,8 +86,9 @@ ExitCode verify_receipt(const CommandLine& line, const std::string& file, std::s
             }
             return show_good(line, file, *receipt,
                              "verified: event " + std::to_string(receipt->index) +
-                                 " is in the ledger " + keys.front().name + ", which has " +
-                                 std::to_string(check.tree.size) + " events\n" +
+                                 " is in the ledger " +
+                                 unverified_checkpoint(receipt->checkpoint)->origin +
+                                 ", which has " + std::to_string(check.tree.size) + " events\n" +
                                  told_of_event(*receipt) + trust->signed_by);
         case ReceiptVerdict::no_entry:
             return say(line, file + " does not contain the event", ExitCode::integrity);

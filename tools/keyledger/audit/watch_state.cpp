@@ -31,6 +31,10 @@ bool take_mark(std::string_view& line, std::string_view mark) {
     return is_there;
 }
 
+std::string_view origin_in(const SignedNote& checkpoint) {
+    return std::string_view(checkpoint.text).substr(0, checkpoint.text.find('\n'));
+}
+
 bool holds(const std::vector<VerifierKey>& keys, const VerifierKey& key) {
     return std::find(keys.begin(), keys.end(), key) != keys.end();
 }
@@ -117,7 +121,7 @@ bool has_current_signer(const WatchState& state, std::string_view note) {
 bool has_newer_signature(const SignedNote& note, std::span<const VerifierKey> keys) {
     const auto newer = newer_signatures(note, keys);
     return std::any_of(newer.begin(), newer.end(), [&](const NoteSignature& signature) {
-        return signature.name == keys.front().name;
+        return signature.name == origin_in(note);
     });
 }
 
@@ -128,7 +132,7 @@ std::vector<VerifierKey> newer_keys(const SignedNote& note, std::span<const Veri
     while (!policy.empty()) {
         std::string_view line = take_state_line(policy);
         const auto key = take_mark(line, log_mark) ? parse_verifier_key(line) : std::nullopt;
-        if (!key || key->name != keys.front().name || key->type != SignatureType::ed25519) continue;
+        if (!key || key->name != origin_in(note) || key->type != SignatureType::ed25519) continue;
         const bool has_signed =
             std::any_of(newer.begin(), newer.end(), [&](const NoteSignature& signature) {
                 return is_by(signature, *key) && is_signature_good(*key, note.text, signature);
