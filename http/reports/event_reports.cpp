@@ -185,12 +185,14 @@ std::optional<JsonValue> privileged_item(const JsonValue& access, const std::str
     } else {
         return {};
     }
+    const bool is_pending = access.find("notBefore") != nullptr;
     JsonValue item = json_object();
     copy_members(item, access, {"keyId"});
     add_member(item, "workspace", json_text(workspace));
     copy_members(item, access, {"owner", "scope"});
-    add_member(item, "why", json_text(why));
+    add_member(item, "why", json_text(is_pending ? why_pending : why));
     copy_members(item, access, {"sinceSeq", "since", "actor"});
+    if (is_pending) copy_members(item, access, {"notBefore"});
     return item;
 }
 

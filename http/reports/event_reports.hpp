@@ -57,9 +57,11 @@ private:
 // that asked for another workspace than `workspace` alone (empty: each is shown).
 std::optional<JsonValue> access_log_item(const JsonValue& event, std::string_view workspace);
 
+inline constexpr const char* why_pending = "not valid yet";
+
 // An item of GET /v1/access, if it is privileged: `why` is `asked` where scopes were asked for, and
 // else `wildcard`, `empty list` (which grants all in its workspace) or `administers` (any scope of
-// `system`).
+// `system`). For a key whose `notBefore` is still to come, it is `why_pending` instead.
 std::optional<JsonValue> privileged_item(const JsonValue& access, const std::string& workspace,
                                          bool was_asked_for);
 

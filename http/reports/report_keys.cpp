@@ -268,6 +268,14 @@ Called<> run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
 }
 
 Called<> run_privileged_report(ReportRun& run, ReportWriter& writer) {
+    // With scopes, the question is who could use them then. Without, it is which keys are risky,
+    // and that includes those that will start to work by themselves.
+    if (run.source.scopes.empty()) {
+        const Parameters with_pending{{"asOf", run.source.as_of}, {"includePending", "true"}};
+        Called<> added = add_access(run, writer, with_pending, privileged_item);
+        // Version 0.4.0 and older refuse that parameter.
+        if (added || added.error().status != 400 || writer.count() > 0) return added;
+    }
     return add_access(run, writer, {{"asOf", run.source.as_of}}, privileged_item);
 }
 

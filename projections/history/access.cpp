@@ -242,9 +242,10 @@ std::vector<AccessItem> AccessSearch::judged(const AccessRowKey& row, std::size_
 
 std::vector<AccessItem> AccessSearch::items_of(const AccessRowKey& row, Walk walk) {
     std::vector<AccessItem> items;
+    const Timestamp at = question_.with_pending ? begun(walk.state, question_.at) : question_.at;
     if (question_.begin) {
         add_period(walk, question_.at);
-    } else if (walk.since && is_able(walk.state, walk.scope, question_.as_of, question_.at)) {
+    } else if (walk.since && is_able(walk.state, walk.scope, question_.as_of, at)) {
         walk.periods.push_back(
             {.since_seq = *walk.since, .from = question_.at, .to = question_.at});
         walk.most_exact = most_exact(walk.state);
@@ -257,7 +258,10 @@ std::vector<AccessItem> AccessSearch::items_of(const AccessRowKey& row, Walk wal
     for (const AblePeriod& period : walk.periods) {
         std::optional<AccessItem> item = item_of(row, walk.state, period.since_seq);
         if (!item) continue;
-        if (question_.begin) item->period = period;
+        if (question_.begin)
+            item->period = period;
+        else if (at > question_.at)
+            item->not_before = at;
         if (!covers(walk.usable, walk.scope)) item->limited_to = in_canonical_order(walk.usable);
         items.push_back(std::move(*item));
     }

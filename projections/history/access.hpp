@@ -32,6 +32,8 @@ struct AccessQuestion {
     };
     std::optional<Begin> begin{};
     bool only_wildcards = false;  // an empty list that grants everything counts as one
+    // At a moment: also the keys that lack nothing but the arrival of their `notBefore`.
+    bool with_pending = false;
 };
 
 // When a key could without a break, in the range that is asked for; `to` is excluded.
@@ -58,6 +60,7 @@ struct AccessItem {
     bool is_from_portal = false;         // then the reason begins with the customer
     // What `resourceScopes` left of a wildcard, in any of the periods. Empty if it left all.
     std::vector<std::string> limited_to{};
+    std::optional<Timestamp> not_before{};  // only of a key that `with_pending` has added
 
     // Only in `system`.
     std::string_view kind{};

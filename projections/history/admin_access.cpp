@@ -134,10 +134,14 @@ std::vector<AccessItem> follow_holds(AdminHistory& admins, const AccessQuestion&
             const auto old = before.find(name);
             const bool goes_on = old != before.end() && old->second.period->to > time;
             item.since_seq = goes_on ? old->second.since_seq : *seq;
-            if (question.begin)
+            if (question.begin) {
                 periods.add(name, item, std::max(time, question.begin->at), end);
-            else if (is_last)
-                periods.add(name, item, question.at, question.at + Duration(1));
+            } else if (is_last) {
+                if (question.with_pending && item.period->from > question.at)
+                    item.not_before = item.period->from;
+                const Timestamp at = item.not_before.value_or(question.at);
+                periods.add(name, item, at, at + Duration(1));
+            }
         }
     }
     std::vector<AccessItem> items = periods.take();

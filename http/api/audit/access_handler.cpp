@@ -133,6 +133,7 @@ void write_item(JsonWriter& writer, AccessItem& item, const Tables& tables) {
     write_actor(writer.key("actor"), item.actor);
     write_text_or_null(writer.key("reason"), item.reason);
     if (item.is_from_portal) writer.field("inPortal", true);
+    if (item.not_before) writer.field("notBefore", *item.not_before);
     if (item.period) writer.field("from", item.period->from).field("to", item.period->to);
     if (!item.kind.empty()) write_admin_members(writer, item);
     writer.end_object();
@@ -176,7 +177,7 @@ void begin_search(std::optional<AccessSearch>& search, const AdminDoor& door,
 asio::awaitable<Handled> list_access(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     QueryReader query(query_of_url_or_header(exchange),
                       {"workspace", "asOf", "since", "until", "scope", "resource", "wildcards",
-                       "limit", "cursor"});
+                       "includePending", "limit", "cursor"});
     const std::size_t limit =
         query.whole_number("limit", 1, page_limit_max).value_or(page_limit_default);
     const std::optional<Cursor> cursor = read_cursor(query, door.tables().applied());
@@ -191,6 +192,11 @@ asio::awaitable<Handled> list_access(AdminDoor& door, Exchange& exchange, const 
     if (question.only_wildcards && question.scope)
         query.add_fault("wildcards", FieldProblem::both_fields, {"scope, wildcards"});
     const TimeQuestion asked = read_time(query, door.now());
+    question.with_pending = query.boolean("includePending").value_or(false);
+    if (question.with_pending && (asked.since || asked.until)) {
+        query.add_fault("includePending", FieldProblem::both_fields,
+                        {"includePending, since and until"});
+    }
     if (query.has_faults()) co_return query.faults();
     question.workspaces = workspaces(door, caller, workspace);
     if (workspace && question.workspaces.empty()) co_return no_such_workspace(*workspace);

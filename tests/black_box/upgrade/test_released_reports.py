@@ -50,3 +50,13 @@ class OldAuditor(ExportCase):
             (folder / f"{name}.json").unlink()
         cover_up(folder)
         self.old_audit("verify-reports", folder, *self.source())
+
+    def test_its_folder_may_omit_a_key_that_was_not_valid_yet(self):
+        pending = self.admin(["*"], notBefore="2099-01-01T00:00:00Z")
+        folder = self.new_path()
+        self.old_audit("report", "privileged", "--to", folder)
+        source = self.source()
+        omitted = f"omits a key that wasn't valid yet (keyId {pending.id}"
+        self.assertIn(omitted, self.check(folder, source))
+        self.assertIn(omitted, self.check(folder, source, "--strict", status=INTEGRITY))
+        self.act(pending.id, "revoke")

@@ -87,6 +87,8 @@ public:
         TRY(settle_moment());
         check_claimed_program();
         settle_salts();
+        folder_.lists_pending =
+            folder_.names_periods && (folder_.is_from_export || salts_ || servers_had_salts());
         ProgressLine progress;
         const auto written = run_report(api_, options_, api_.caller(), *this, progress);
         progress.clear();
@@ -348,7 +350,7 @@ private:
             else if (sha256_of_file(path_of(file)) != cell_at(entry, "sha256"))
                 findings_.note(file, "saved again since index.json was written");
             if (!comparisons_.contains(file)) continue;
-            const std::string count = std::to_string(comparisons_.at(file).writer().count());
+            const std::string count = std::to_string(comparisons_.at(file).rows_due());
             if (cell_at(entry, "items") != count)
                 findings_.differs("index.json", "must list " + count + " items for " + file);
         }

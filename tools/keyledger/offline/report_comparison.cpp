@@ -1,5 +1,6 @@
 #include "tools/keyledger/offline/report_comparison.hpp"
 
+#include "http/reports/event_reports.hpp"
 #include "http/reports/unknown_text.hpp"
 #include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
@@ -282,6 +283,11 @@ bool ReportComparison::is_excused_check(const ReportCells& saved, const ReportCe
     return true;
 }
 
+bool ReportComparison::is_excused_omission(const ReportCells& right) const {
+    return report_ == Report::privileged && !folder_.lists_pending &&
+           cell_at(right, "why") == why_pending;
+}
+
 // A title ends with the unknown periods. Another version may word its beginning differently.
 void ReportComparison::settle_title(const std::string& saved, std::string& right) {
     const std::size_t mark = std::min(right.find(unknown_mark), right.size());
@@ -335,9 +341,16 @@ void ReportComparison::finish() {
         else
             findings.differs(file_, "added " + name);
     }
-    for (const auto& [identity, row] : only_recomputed_)
-        findings.differs(file_,
-                         "missing row " + std::to_string(row.number) + " (" + identity + ")");
+    for (const auto& [identity, row] : only_recomputed_) {
+        if (is_excused_omission(row.cells)) {
+            ++excused_count_;
+            folder_.doubt(file_, "omits a key that wasn't valid yet (" + identity +
+                                     "), as version 0.4.0 and older do");
+        } else {
+            findings.differs(file_,
+                             "missing row " + std::to_string(row.number) + " (" + identity + ")");
+        }
+    }
     if (parsed.count != std::to_string(saved_count_)) {
         findings.differs(file_, "has " + counted(saved_count_, "row", "rows") +
                                     ", but its count is " + parsed.count.value_or("missing"));

@@ -28,6 +28,7 @@ struct ComparedFolder {
     ReportCells head{};
     bool is_of_other_version = false;  // which may have fewer reports and columns
     bool names_periods = true;         // as programs after 0.4.0 do
+    bool lists_pending = true;         // in `privileged`; its server too must be after 0.4.0
     bool is_from_export = false;
     bool is_strict = false;
     PersonalCheck* personal = nullptr;  // null if the folder has no salts
@@ -48,6 +49,8 @@ public:
     // Each of these prints the differences.
     void compare_head();
     void finish();
+    // After finish(): how many rows an honest file has.
+    std::uint64_t rows_due() const { return writer_.count() - excused_count_; }
 
 private:
     struct Row {
@@ -67,6 +70,7 @@ private:
     void settle_title(const std::string& saved, std::string& right);
     bool may_have_value(const ReportCells& row, const std::string& name) const;
     bool is_excused_check(const ReportCells& saved, const ReportCells& right);
+    bool is_excused_omission(const ReportCells& right) const;
     std::string without_true_trees(std::string detail) const;
 
     ComparedFolder& folder_;
@@ -76,7 +80,7 @@ private:
     ReportParser recomputed_;
     ReportWriter writer_;
     std::vector<PersonalCell> personal_;  // of the row that is being written
-    std::uint64_t saved_count_ = 0;
+    std::uint64_t saved_count_ = 0, excused_count_ = 0;
     Rows only_saved_, only_recomputed_;
     std::set<std::string> unchecked_, absent_, present_;  // names of cells
 };
