@@ -2,6 +2,7 @@
 #
 #     docker build -t keyledger .                        the image
 #     docker build --target packages --output dist .     the deb and the tar
+#     docker build --target libraries --output dist .    the client libraries
 ARG BASE=debian:12
 
 FROM ${BASE} AS build
@@ -26,6 +27,15 @@ RUN tools/package deb --binary "${PROGRAM:-build/release/keyledger}" \
 
 FROM scratch AS packages
 COPY --from=packaging /src/build/package/*.deb /src/build/package/*.tar.gz /
+
+FROM ${BASE} AS library-packaging
+WORKDIR /src
+COPY . .
+ARG SOURCE_DATE_EPOCH=""
+RUN tools/package libraries
+
+FROM scratch AS libraries
+COPY --from=library-packaging /src/build/package/ /
 
 # tools/packaging/image.py has the same settings, and tests/packages/test_dockerfile.py compares them.
 FROM scratch

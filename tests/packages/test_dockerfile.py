@@ -12,7 +12,7 @@ import tempfile
 from typing import Any
 
 import test_image
-from system import ROOT, ROOTS, package
+from system import ROOT, ROOTS, VERSION, package
 from test_image import output_of
 
 SECRETS = ("root.key", "key.txt", "tools/packaging/compose/secrets.d/token", "docs/tls.key")
@@ -100,6 +100,14 @@ class Dockerfile(test_image.Image):
         self.assertEqual(
             {file.name for file in (self.place / "dist").iterdir()},
             {package("~*.deb").name, package("-linux-*.tar.gz").name},
+        )
+
+    def test_a_stage_holds_the_client_libraries(self) -> None:
+        self.build("--target=libraries", f"--output={self.place}/dist")
+        endings = ("py3-none-any.whl", "npm.tgz", "goproxy.tar.gz")
+        self.assertEqual(
+            {file.name for file in (self.place / "dist").iterdir()},
+            {f"keyledger-{VERSION}-{ending}" for ending in endings},
         )
 
     def test_secrets_in_the_source_folder_stay_out_of_the_build(self) -> None:

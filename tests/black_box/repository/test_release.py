@@ -15,10 +15,13 @@ import yaml
 from clients.client_driver import INSTALL_SECONDS, run
 from harness.program import ROOT, run_program
 
+from repository.pages import blocks_of
+
 COPIED = (
     *(".gitignore", "CHANGELOG.md", "CMakeLists.txt", "LICENSE", "http/openapi.yaml"),
     *("tools/clients", "tools/packages", "tools/packaging/chart", "tools/release"),
     *("tools/common.sh", "tools/install-packages", "tools/python-tools"),
+    *("tools/packaging/common.sh", "tools/packaging/libraries"),
 )
 # This replaces tools/package, which compiles for minutes and has its tests in tests/packages.
 PACKAGE = r"""#!/bin/sh -e
@@ -160,6 +163,45 @@ class Release(unittest.TestCase):
     def test_a_rejected_commit_leaves_no_change(self):
         self.script(".git/hooks/pre-commit", "#!/bin/sh\nexit 1\n")
         self.refused("git commit")
+
+
+class Libraries(unittest.TestCase):
+    def test_the_tutorial_installs_the_files_that_its_command_makes(self):
+        root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(" libraries")))
+        run("cp", "-r", "--parents", *COPIED, "tools/package", root, cwd=ROOT)
+        place = root / "build/package"
+        place.mkdir(parents=True)
+        for name in ("keyledger-0.0.1-py3-none-any.whl", "keyledger_0.0.1.deb"):
+            (place / name).touch()
+        blocks = blocks_of(ROOT / "docs/start/first-api.md")
+        unrun = [block.text for block in blocks if "norun" in block.marks]
+        self.assertIn("tools/package libraries", unrun[0])
+        run(root / "tools/package", "libraries", environment=ISOLATED)
+        self.assertEqual(len(list(place.iterdir())), 4, "the old wheel goes, and the deb stays")
+
+        folder = shutil.copytree(place, root / "weather")
+        for commands, proof in zip(
+            unrun[1:],
+            (
+                ".venv/bin/python -c 'from keyledger import WSGIMiddleware'",
+                "node --input-type=module -e 'import { expressGuard } from \"keyledger\"'",
+                "go doc keyledger.example/keyledger.KeyOf",
+            ),
+            strict=True,
+        ):
+            run("bash", "-ec", commands + proof, cwd=folder, environment=without_registries(root))
+
+
+def without_registries(folder):
+    """Nothing can be downloaded, and Go can't find an earlier copy of the module in its cache."""
+    return {
+        "PIP_NO_INDEX": "1",
+        "npm_config_offline": "true",
+        "npm_config_audit": "false",
+        "GOPROXY": "off",
+        "GOMODCACHE": str(folder / "modules"),
+        "GOFLAGS": "-modcacherw",
+    }
 
 
 class Workflows(unittest.TestCase):
