@@ -153,6 +153,7 @@ add_library(ledger STATIC
     policy/terms.cpp
     policy/recount.cpp
     policy/settlement.cpp
+    policy/terms_span.cpp
     policy/customer_meters.cpp
     values/quota_override.cpp
     decide/decide_revocations.cpp

@@ -6,6 +6,7 @@
 #include "ledger/policy/recount.hpp"
 #include "ledger/policy/settlement.hpp"
 #include "ledger/policy/spending.hpp"
+#include "ledger/policy/terms_span.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/evolve.hpp"
 
@@ -208,13 +209,31 @@ Timestamp earliest_row_of(Timestamp check) {
     return check - check.time_since_epoch() % std::chrono::minutes(15);
 }
 
-// If another refund has taken the check's units, or the leader's clock is ahead, the newest count.
+// If another refund has taken the check's units, or the leader's clock is ahead, the newest of the
+// span count. Returns false if only other terms have enough.
+bool find_units_of_check(Settlement& settlement, const std::string& environment,
+                         std::uint64_t units, Timestamp time, TermsSpan span) {
+    const Timestamp since = std::max(span.first, earliest_row_of(time));
+    if (settlement.find({environment, {}, time}, units, since) == units) return true;
+    if (span.is_bounded() &&
+        settlement.find({environment, {}, span.last}, units, span.first) < units)
+        return false;
+    if (span.last == Timestamp::max()) settlement.find(LotFilter{}, units);
+    return true;
+}
+
 Result<Decision> refund_customers_check(const Circumstances& given, const KeyState& key,
-                                        const KeyState& customer, UseRow row, Timestamp time) {
+                                        const KeyState& customer, UseRow row,
+                                        const ShownCheck& check) {
     const std::uint64_t units = row.refunded;
+    const Timestamp time = check.time;
     Settlement settlement(given, customer);
-    if (settlement.find({key.environment, {}, time}, units, earliest_row_of(time)) < units)
-        settlement.find(LotFilter{}, units);
+    const TermsSpan span = terms_span_of(given, customer, check);
+    if (!find_units_of_check(settlement, key.environment, units, time, span)) {
+        const std::optional<TermsSpan> wider = with_moment_of_change(span, time, given.now);
+        if (!wider || !find_units_of_check(settlement, key.environment, units, time, *wider))
+            return Rejection{Refusal::check_not_recorded};
+    }
     UseRow own = settlement.refund(units, key.environment);
     // An opening bill has no checks of earlier periods.
     if (own.refunded < units && time > customer.settings.customer_since)
@@ -272,7 +291,7 @@ Result<Decision> take_check_back(const Circumstances& given, const KeyState& key
         rows.push_back(TRY(taken_back_row(given, *account, units, check)));
     for (UseRow& row : rows) row.used_at = used_at;
     if (states_split(given, account))
-        return refund_customers_check(given, key, *account, rows.front(), check.time);
+        return refund_customers_check(given, key, *account, rows.front(), check);
     if (account && account->is_customer()) {
         // A refund to the customer itself may have covered the same units. It can't have covered a
         // check from before the owner became a customer, which is only on the opening bill.
@@ -359,7 +378,7 @@ Result<Decision> refund_of_check(const Circumstances& given, std::span<const Use
         const Timestamp time = charged.front().first;
         if (const KeyState* adopter = account_of_check(given, key, time);
             states_split(given, adopter))
-            return refund_customers_check(given, key, *adopter, rows.front(), time);
+            return refund_customers_check(given, key, *adopter, rows.front(), {time, true});
     }
     return billed(given, std::move(rows));
 }

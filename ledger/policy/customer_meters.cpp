@@ -3,6 +3,7 @@
 #include "ledger/policy/billing.hpp"
 #include "ledger/policy/recount.hpp"
 #include "ledger/policy/spending.hpp"
+#include "ledger/policy/terms_span.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/traded_units.hpp"
@@ -379,11 +380,15 @@ std::uint64_t CustomerMeters::refund(std::string_view name, std::uint64_t units,
             narrow(start_at(quota, time), Timestamp(end));
         }
     }
+    // Nor must those of an earlier plan.
+    TermsSpan span = check && may_read_ ? terms_span_of(given_, customer_, *check) : TermsSpan{};
+    question.since = std::max(question.since, span.first);
     UnitsAnswer found = ask(name, question);
     // A receipt has its node's time, and the leader may have counted across a window's end.
     if (check && !check->is_recorded && !found.is_unread && found.units < units) {
         constexpr std::chrono::seconds skew(2);
-        question.since = std::min(question.since, check->time - skew);
+        span = with_moment_of_change(span, check->time, given_.now).value_or(span);
+        question.since = std::max(std::min(question.since, check->time - skew), span.first);
         question.filter.until = std::max(question.filter.until, check->time + skew);
         question.cuts.push_back(check->time + skew + Duration(1));
         found = ask(name, question);

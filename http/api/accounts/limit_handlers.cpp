@@ -7,6 +7,7 @@
 #include "http/verify/limit_json.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/sha256.hpp"
+#include "ledger/policy/terms_span.hpp"
 #include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
 #include "projections/export/value_json.hpp"
@@ -41,6 +42,7 @@ struct LateChecks {
     std::vector<UnitsQuestion> questions{};  // none if all checks are recorded before the response
     // Recorded usage can be older than a quota, which gives back only what it has counted itself.
     bool is_counted = true;
+    std::optional<KeyState> customer{};  // who pays, if their terms may have changed
 };
 
 // Asks for the units in the shortest window of the payer's quotas on the meter, which is empty for
@@ -93,11 +95,21 @@ LateChecks late_checks_of(const AdminDoor& door, const RefundKey& refund) {
     for (const MeterAmount& amount : refund.meters)
         if (amount.units > 0 && find_meter(entry->workspace.state.load()->document, amount.meter))
             ask_for_late_units(late, key.id, payer, amount, now);
+    if (payer.is_customer() && may_have_changed_terms(payer)) late.customer = payer;
     return late;
 }
 
+// When the customer got the terms that they had at that time. It reads their history.
+Timestamp start_of_terms(const AdminDoor& door, const KeyState& customer, Timestamp time) {
+    UnitsReading reading(door.history().log(), door.tables(),
+                         {.key = customer.id, .asked = UnitsAsked::changes});
+    reading.read(door.tables().applied() + 1);
+    return terms_span_at(customer, reading.answer().changes, time).first;
+}
+
 // Checks without a quota, or from a lease or an overdraft, are recorded after their response. A
-// refund for failed work can overtake them, and would then find nothing to give back.
+// refund for failed work can overtake them, and would then find nothing to give back, or only the
+// units of the customer's previous plan.
 // Waits until the recorded usage of such a key covers the refund, but at most for 1.5 seconds.
 asio::awaitable<void> wait_for_late_checks(const AdminDoor& door,
                                            const PendingRefunds::Ticket& ticket) {
@@ -106,8 +118,14 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door,
     asio::steady_timer pause(executor);
     LateChecks late;
     bool is_recorded = false;
+    const std::optional<ShownCheck> check = ticket.units_needed().receipt;
+    const Timestamp time = check ? check->time : door.now();
+    std::optional<Timestamp> since;
     const auto look = [&] {
-        is_recorded = std::ranges::all_of(late.questions, [&](const UnitsQuestion& question) {
+        if (!since)
+            since = late.customer ? start_of_terms(door, *late.customer, time) : Timestamp{};
+        is_recorded = std::ranges::all_of(late.questions, [&](UnitsQuestion question) {
+            question.since = std::max(question.since, *since);
             return find_units(door.history().log(), door.tables(), question) == question.enough;
         });
     };
