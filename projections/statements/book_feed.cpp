@@ -174,14 +174,16 @@ bool BookFeed::take(const Envelope& envelope, const KeyCredited& credited) {
 
 bool BookFeed::take(const Envelope& envelope, const KeyChanged& changed) {
     const std::uint32_t expiry = envelope.seq > split_seq_ ? bit_of(Setting::expires_at) : 0;
-    if ((changed.changed & (limit_settings | bit_of(Setting::closed_at) | expiry)) == 0)
-        return true;
+    constexpr std::uint32_t terms =
+        limit_settings | bit_of(Setting::named_limits) | bit_of(Setting::closed_at);
+    if ((changed.changed & (terms | expiry)) == 0) return true;
     return take_terms(envelope, changed.key, changed.effective_at);
 }
 
 bool BookFeed::take(const Envelope& envelope, const PlanSet& set) {
     past_plans_.erase(plan_id(envelope.workspace, set.slug));
-    if (set.before.quota == set.after.quota) return true;
+    if (set.before.quota == set.after.quota && set.before.named_limits == set.after.named_limits)
+        return true;
     const BookShelf& shelf = shelves_[envelope.workspace];
     for (std::size_t place = 0; place < shelf.size(); ++place) {
         const CustomerBook& book = shelf[place];

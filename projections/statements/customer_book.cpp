@@ -143,6 +143,10 @@ BookTerms book_terms_of(const KeyState& customer, bool has_split) {
                     .stated = {customer.settings.plan, calendar.time_zone}};
     if (quota && quota->unit == calendar.unit)
         terms.stated.included = static_cast<std::int64_t>(quota->limit);
+    // Without a `quota`, a named one can decide how units are paid. It never sets the period.
+    const NamedLimit* named = main_quota_on(customer, cost_meter);
+    if (named && has_same_windows(named->allowance, calendar))
+        terms.stated.included = static_cast<std::int64_t>(named->allowance.limit);
     if (!has_split) return terms;
     terms.has_split = true;
     terms.is_suspended = customer.suspended_at.has_value();

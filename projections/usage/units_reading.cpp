@@ -31,6 +31,13 @@ bool moves_periods(const QuotaChange& change, const std::string& anchor_before,
            billing_calendar(change.after, anchor_after);
 }
 
+// A new named quota on `cost` can begin an entry of a statement's `plans`, which no lot may span.
+void cut_at_named_limits(const UnitsQuestion& question, const Envelope& change,
+                         std::vector<QuotaChange>& changes) {
+    if (question.asked == UnitsAsked::lots && question.meter.empty())
+        changes.push_back({change.time, change.seq});
+}
+
 void begin_after(UnitsQuestion& question, const Envelope& move) {
     question.since = std::max(question.since, move.time);
     question.after_seq = std::max(question.after_seq, move.seq);
@@ -170,6 +177,9 @@ void UnitsReading::follow_payer(const Event& event) {
             if (question_.asked == UnitsAsked::lots &&
                 moves_periods(changes_.back(), settings.billing_anchor, settings.billing_anchor))
                 changes_.push_back({envelope.time, new_period_mark});
+        } else if (envelope.workspace == payer_.workspace && set->slug == settings.plan &&
+                   set->before.named_limits != set->after.named_limits) {
+            cut_at_named_limits(question_, envelope, changes_);
         }
     } else if (const auto* used = std::get_if<KeysUsed>(&event.body); used && used->is_charge()) {
         for (const UseRow& row : used->rows) {
@@ -219,6 +229,8 @@ void UnitsReading::follow_change(const Envelope& envelope, const KeyChanged& cha
             (changed.before.closed_at ||
              moves_periods(changes_.back(), anchor, payer_.settings.billing_anchor)))
             changes_.push_back({changes_.back().time, new_period_mark});
+    } else if (changed.has(Setting::named_limits)) {
+        cut_at_named_limits(question_, envelope, changes_);
     }
     // After a plan's event, another one states the debt.
     if (QuotaChange* rest = changed.resting_debt > 0 ? newest_rest(changes_) : nullptr)
