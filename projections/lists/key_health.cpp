@@ -33,9 +33,10 @@ std::optional<QuotaShare> fullest_share_of(const KeyState& key, const KeyUse& us
     return fullest;
 }
 
-bool HealthReader::read_refusals(UsageIndex& index, bool of_accounts) {
+bool HealthReader::read_refusals(const History& history, UsageIndex& index, bool of_accounts) {
     using Reading = UsageIndex::Reading;
     constexpr std::size_t keys_per_step = 2048;
+    history_ = &history;
     if (!is_index_current_) {
         const Reading reading = index.read_on();
         is_index_current_ = reading == Reading::complete;
@@ -88,6 +89,39 @@ bool HealthReader::has_changed_since_check(const ListedKey& key) const {
     return is_newer(key.state) || (account && is_newer(account->state()));
 }
 
+// Whether a quota of the payer has begun a new window since then, or may have got units. A denial
+// is recorded a moment after it was given, so a top-up can come later and still have the lower seq.
+bool HealthReader::was_refilled(const KeyState& payer, Timestamp since) const {
+    bool has_quota = false, has_new_window = false;
+    each_quota(payer, [&](const NamedLimit& quota) {
+        has_quota = true;
+        has_new_window = has_new_window || start_of_quota(quota.allowance, now_) > since;
+    });
+    if (has_new_window) return true;
+    const std::optional<PastEvent> change = history_->event(std::max(payer.seq, payer.plan.seq));
+    if (change && change->event.envelope.time >= since) return true;
+    if (!has_quota) return false;
+    const auto sums = history_->usage_of({&payer.id, 1}, bucket_start(since, BucketWidth::minute),
+                                         now_ + std::chrono::minutes(1));
+    const auto sum = sums.find(payer.id);
+    return sum != sums.end() && sum->second.refunded > 0;
+}
+
+// Units that are left prove nothing by themselves, because the check may have cost more. Nearly
+// every key that is denied has none, and then this reads no history.
+bool HealthReader::has_units_again(const ListedKey& key, Timestamp refused_at) const {
+    const auto is_spent = [](const std::optional<QuotaShare>& share) {
+        return share && share->percent() == 100;
+    };
+    if (is_spent(quota_of(key))) return false;
+    if (const KeyEntry* entry = account_of(key.state)) {
+        const KeyState account = entry->state();
+        if (is_spent(fullest_share_of(account, entry->use(), now_))) return false;
+        if (was_refilled(account, refused_at)) return true;
+    }
+    return was_refilled(key.state, refused_at);
+}
+
 std::optional<LastRefusal> HealthReader::refusal_of(const ListedKey& key) const {
     if (key.state.is_account()) {
         const auto found = account_refusals_.find(key.state.id);
@@ -103,6 +137,7 @@ std::optional<LastRefusal> HealthReader::refusal_of(const ListedKey& key) const 
     if (!is_throttled && key.use.last_used_at > last->at) return {};
     // The change may have removed the cause. If not, the next check says so.
     if (has_changed_since_check(key)) return {};
+    if (last->outcome == Outcome::quota_exceeded && has_units_again(key, last->at)) return {};
     return *last;
 }
 

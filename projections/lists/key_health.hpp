@@ -2,6 +2,7 @@
 // Whether a key or account works now, and what needs attention. http/openapi.yaml defines the
 // states.
 
+#include "projections/history/history.hpp"
 #include "projections/usage/usage_index.hpp"
 
 #include <chrono>
@@ -51,7 +52,8 @@ public:
         : tables_(tables), workspace_(workspace), now_(now) {}
 
     // Takes one step, and returns whether another is needed. Gives up if the index is far behind.
-    bool read_refusals(UsageIndex& index, bool of_accounts);
+    // `history` outlives the reader.
+    bool read_refusals(const History& history, UsageIndex& index, bool of_accounts);
     bool knows_refusals() const { return refusals_.has_value(); }
     // Sorted. No other key has a refusal, but accounts may.
     std::vector<std::size_t> refused_places() const;
@@ -69,11 +71,14 @@ public:
 private:
     const KeyEntry* account_of(const KeyState& key) const;
     bool has_changed_since_check(const ListedKey& key) const;
+    bool has_units_again(const ListedKey& key, Timestamp refused_at) const;
+    bool was_refilled(const KeyState& payer, Timestamp since) const;
     std::string_view state_of(const ListedKey& key, const KeyHealth& health) const;
 
     const Tables& tables_;
     const WorkspaceEntry& workspace_;
     const Timestamp now_;
+    const History* history_ = nullptr;  // set before `refusals_`
     std::size_t index_steps_ = 0;
     bool is_index_current_ = false;
     std::optional<std::vector<LastRefusal>> refusals_;

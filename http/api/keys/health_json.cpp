@@ -21,7 +21,7 @@ boost::asio::awaitable<void> prepare_health(const AdminDoor& door, HealthReader&
                                             bool of_accounts) {
     UsageIndex* const index = door.history().usage_index();
     if (!index) co_return;
-    const auto read_on = [&] { return health.read_refusals(*index, of_accounts); };
+    const auto read_on = [&] { return health.read_refusals(door.history(), *index, of_accounts); };
     co_await door.history_thread().run(read_on);
 }
 
