@@ -160,7 +160,7 @@ public:
           account_(account) {}
 
     Explanation explained(const DerivedClaims* derived, std::span<const ExplainedRule> of_admin,
-                          std::span<const MeterAmount> meters) {
+                          const ExplainedDemand& demand) {
         explanation_.secret_version = secret_.version;
         for (const Outcome outcome : {Outcome::malformed, Outcome::unknown}) {
             explanation_.rules.push_back({outcome, RuleResult::not_asked, {}, {}});
@@ -193,7 +193,7 @@ public:
             }
             add(std::move(explained));
         }
-        add_limits(meters);
+        add_limits(demand);
         return std::move(explanation_);
     }
 
@@ -318,22 +318,29 @@ private:
     }
 
     // Shows one rate and one quota: the first that denies, or else the first that applies.
-    void add_limits(std::span<const MeterAmount> asked) {
+    void add_limits(const ExplainedDemand& demand) {
         MeterAmounts meters;
         for (const Meter& meter : workspace_.meters) {
-            if (const MeterAmount* amount = find_amount_on(asked, meter.name))
+            if (const MeterAmount* amount = find_amount_on(demand.meters, meter.name))
                 meters.push_back(*amount);
             else if (meter.lists_any(question_.scopes))
-                meters.push_back({meter.name, 1});
+                meters.push_back({meter.name, demand.cost});
             else if (is_spent(meter.name))
                 explanation_.spent_meters.push_back(meter.name);
         }
         ExplainedRule rate{Outcome::rate_limited, RuleResult::passed, {}, {}};
         ExplainedRule quota{Outcome::quota_exceeded, RuleResult::passed, {}, {}};
-        terms().each_limit({.cost = 1, .meters = meters}, [&](const AppliedLimit& limit) {
+        terms().each_limit({.cost = demand.cost, .meters = meters}, [&](const AppliedLimit& limit) {
             ExplainedRule& shown = limit.rate ? rate : quota;
             if (shown.result == RuleResult::failed) return;
             ExplainedRule rule = limit_described(limit);
+            if (limit.rate && demand.rate_room)
+                rule.remaining = demand.rate_room(terms().rate_id(limit), *limit.rate);
+            // Room proves less than a full window does: other nodes may have counted more.
+            if (rule.remaining && *rule.remaining < limit.units) {
+                rule.result = RuleResult::failed;
+                rule.detail = std::to_string(*rule.remaining);
+            }
             if (rule.result == RuleResult::failed || !(shown.rate_limit || shown.quota))
                 shown = std::move(rule);
         });
@@ -426,7 +433,7 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
                                    std::optional<std::uint32_t> secret_version,
                                    const PastKey* account, const DerivedClaims* derived,
                                    std::span<const ExplainedRule> of_admin,
-                                   std::span<const MeterAmount> meters) {
+                                   const ExplainedDemand& demand) {
     const std::vector<Secret>& secrets = key.state.secrets;
     const auto secret = secret_version
                             ? std::ranges::find(secrets, *secret_version, &Secret::version)
@@ -464,7 +471,7 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
         origins.account_suspension = shared.suspension;
     }
     return Explainer(key, *secret, std::move(workspace->document), origins, at, question, account)
-        .explained(derived, of_admin, meters);
+        .explained(derived, of_admin, demand);
 }
 
 }}  // namespace keyledger::projections

@@ -4,10 +4,12 @@
 
 #include "ledger/rules/admin_grants.hpp"
 #include "ledger/rules/judge.hpp"
+#include "ledger/rules/key_terms.hpp"
 #include "ledger/values/derived_token.hpp"
 #include "projections/history/history.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -36,6 +38,15 @@ struct ExplainedRule {
     std::string plan{};
     Doubt doubt = Doubt::none;
     std::string limit_name{}, meter{};  // of a named limit
+    std::optional<std::uint32_t> remaining{};  // in a rate limit's window, if that is known
+};
+
+// What the explained check counts, and what only a running node knows about it.
+struct ExplainedDemand {
+    std::uint64_t cost = 1;  // also on the meters of its scopes, unless `meters` has them
+    std::span<const MeterAmount> meters{};
+    // What is left in the present window of a rate limit. Empty for a check at another time.
+    std::function<std::optional<std::uint32_t>(const RateId&, const RateLimit&)> rate_room{};
 };
 
 struct Explanation {
@@ -56,13 +67,12 @@ inline constexpr std::string_view by_derived_token = "derived_token";
 // taken to have happened in between. By that version of its secret, or the newest. Nothing if the
 // log can't be read, or the key has no such secret. `account` is the key's at that event.
 // `of_admin` are the results of explain_admin(), which replace those of the same rules.
-// The check counts `meters`, and one unit on the other meters of its scopes.
 std::optional<Explanation> explain(const History& history, const PastKey& key, std::uint64_t as_of,
                                    Timestamp at, const Question& question,
                                    std::optional<std::uint32_t> secret_version = {},
                                    const PastKey* account = nullptr,
                                    const DerivedClaims* derived = nullptr,
                                    std::span<const ExplainedRule> of_admin = {},
-                                   std::span<const MeterAmount> meters = {});
+                                   const ExplainedDemand& demand = {});
 
 }}  // namespace keyledger::projections

@@ -14,6 +14,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 #include <utility>
 
@@ -80,6 +81,38 @@ MeterAmounts read_asked_meters(QueryReader& query, const Tables& tables, KeyId k
     return asked;
 }
 
+// Windows are counted in memory, so only a question about the present can use them.
+ExplainedDemand demand_of(const AdminDoor& door, std::uint64_t cost, const MeterAmounts& meters,
+                          const std::optional<AskedMoment>& moment) {
+    ExplainedDemand demand{.cost = cost, .meters = meters};
+    if (moment) return demand;
+    demand.rate_room = [&door](const RateId& id, const RateLimit& limit) {
+        const ReadGuard reading = door.tables().read();
+        const KeyEntry* entry = door.tables().find_key(id.key);
+        return entry ? std::optional(entry->rate_cell(id.counter).remaining(limit, door.now()))
+                     : std::nullopt;
+    };
+    return demand;
+}
+
+// A short window is over before anybody can ask, and a key's checks may cost more than the one
+// that is explained. So a key that is valid now may still be getting 429.
+void write_recent_denials(JsonWriter& writer, const AdminDoor& door, const KeyId& key,
+                          Timestamp now) {
+    const Timestamp since = bucket_start(now - std::chrono::minutes(5), BucketWidth::minute);
+    const auto sums = door.history().usage_of({&key, 1}, since, now + std::chrono::minutes(1));
+    const auto sum = sums.find(key);
+    if (sum == sums.end()) return;
+    const auto count = [&](Outcome outcome) {
+        return sum->second.by_outcome.at(static_cast<std::size_t>(outcome));
+    };
+    if (count(Outcome::rate_limited) + count(Outcome::quota_exceeded) == 0) return;
+    writer.key("recentDenials").begin_object();
+    for (const Outcome outcome : {Outcome::rate_limited, Outcome::quota_exceeded})
+        if (count(outcome) > 0) writer.field(to_text(outcome), count(outcome));
+    writer.end_object();
+}
+
 void write_event(JsonWriter& writer, const AdminDoor& door,
                  const std::optional<std::uint64_t>& seq) {
     std::optional<PastEvent> past = seq ? door.history().event(*seq) : std::nullopt;
@@ -110,6 +143,7 @@ void write_rules(JsonWriter& writer, const AdminDoor& door, const Explanation& e
         if (!rule.limit_name.empty())
             writer.field("limitName", rule.limit_name).field("meter", rule.meter);
         if (rule.rate_limit) write_rate_limit(writer.key("rateLimit"), rule.rate_limit);
+        if (rule.remaining) writer.field("remaining", *rule.remaining);
         if (rule.quota) write_quota_limit(writer.key("quota"), rule.quota);
         if (!rule.plan.empty()) writer.field("plan", rule.plan);
         if (rule.account) writer.field("account", to_text(*rule.account));
@@ -120,7 +154,7 @@ void write_rules(JsonWriter& writer, const AdminDoor& door, const Explanation& e
 }
 
 std::string document_of(const AdminDoor& door, const KeyId& key, const AsOf& as_of,
-                        const Explanation& explanation) {
+                        const std::optional<AskedMoment>& moment, const Explanation& explanation) {
     std::string body;
     JsonWriter writer(body);
     writer.begin_object()
@@ -137,6 +171,7 @@ std::string document_of(const AdminDoor& door, const KeyId& key, const AsOf& as_
     }
     write_rules(writer.key("rules"), door, explanation);
     const bool is_valid = explanation.code == Outcome::valid;
+    if (is_valid && !moment) write_recent_denials(writer, door, key, as_of.at);
     write_text_or_null(writer.key("decidedBy"), is_valid ? "" : to_text(explanation.code));
     writer.end_object();
     return body;
@@ -160,12 +195,13 @@ asio::awaitable<Handled> explain_key(AdminDoor& door, Exchange& exchange, const 
                                      KeyId key) {
     QueryReader query(query_of_url_or_header(exchange),
                       {"at", "scopes", "resource", "environment", "workspace", "ip", "secret",
-                       "origin", "derived", "meters"});
+                       "origin", "derived", "meters", "cost"});
     const std::optional<AskedMoment> moment = query.moment("at", door.now());
     const AskedQuestion asked = read_question(query);
     const std::optional<DerivedClaims> derived = read_derived(query, key);
     const MeterAmounts meters = read_asked_meters(query, door.tables(), key);
     const auto secret = query.whole_number("secret", 1, std::numeric_limits<std::uint32_t>::max());
+    const std::uint64_t cost = query.whole_number("cost", 0, cost_max).value_or(1);
     if (query.has_faults()) co_return query.faults();
     const std::vector<std::string_view> scopes(asked.scopes.begin(), asked.scopes.end());
     Question question{.workspace = asked.workspace,
@@ -198,10 +234,11 @@ asio::awaitable<Handled> explain_key(AdminDoor& door, Exchange& exchange, const 
         AdminHistory admins(door.history(), door.tables());
         const auto of_admin = explain_admin(admins, past->state, as_of->seq, as_of->at, question);
         if (admins.has_failed()) return;
-        const auto explanation = explain(door.history(), *past, as_of->seq, as_of->at, question,
-                                         version, account ? &*account : nullptr,
-                                         derived ? &*derived : nullptr, of_admin, meters);
-        if (explanation) document = document_of(door, key, *as_of, *explanation);
+        const auto explanation =
+            explain(door.history(), *past, as_of->seq, as_of->at, question, version,
+                    account ? &*account : nullptr, derived ? &*derived : nullptr, of_admin,
+                    demand_of(door, cost, meters, moment));
+        if (explanation) document = document_of(door, key, *as_of, moment, *explanation);
     };
     co_await door.history_thread().once(find);
     if (!past) co_return Rejection{Refusal::key_not_found, "", {to_text(key)}};

@@ -56,24 +56,39 @@ TokenRead read_token(const Api& api) {
     return {std::move(read.text), {}};
 }
 
-// Rates are counted in memory alone: where there is a limit, the ledger can't tell how a check
-// would come out. Other rules are `not_asked` since the question names nothing for them.
+// Rates are counted in memory alone, so a node knows only the present window, and only its own
+// count. Other rules are `not_asked` since the question names nothing for them.
 std::string what_is_not_known(const JsonValue* rules) {
     if (!rules) return {};
     for (const JsonValue& rule : rules->items) {
         const bool is_rate = cell_text(rule.find("rule")) == "rate_limited";
         if (!is_rate || cell_text(rule.find("result")) != "not_asked") continue;
-        return " (rate limits are not included)";
+        return rule.find("remaining") ? " (by this node's count of the rate limits)"
+                                      : " (rate limits are not included)";
     }
     return {};
 }
 
 std::string rule_detail_text(const JsonValue& rule) {
+    if (const JsonValue* const remaining = rule.find("remaining"))
+        return cell_text(remaining) + " left in this window";
     std::string detail = cell_text(rule.find("detail"));
     if (!rule.find("meter") || detail == "not_in_ledger" || detail == "-") return detail;
     const std::string meter = cell_text(rule.find("meter"));
     if (detail.starts_with('-')) return meter + ": a debt of " + detail.substr(1);
     return meter + ": " + detail + " left before any overage";
+}
+
+std::string recent_denials_text(const JsonValue& explanation) {
+    const JsonValue* const denials = explanation.find("recentDenials");
+    if (!denials) return {};
+    std::string text;
+    if (const JsonValue* const count = denials->find("rate_limited"))
+        text += "\nChecks that exceeded a rate limit in the last 5 minutes: " + cell_text(count);
+    if (const JsonValue* const count = denials->find("quota_exceeded"))
+        text += "\nChecks that exceeded a quota in the last 5 minutes: " + cell_text(count) +
+                ". If they cost more, add --cost or --meter.";
+    return text;
 }
 
 std::string explanation_text(const JsonValue& value) {
@@ -106,7 +121,7 @@ std::string explanation_text(const JsonValue& value) {
     if (code == "valid") out += what_is_not_known(rules);
     if (const JsonValue* const spent = value.find("spentMeters"))
         out += "\nA quota is used up on: " + cell_text(spent) + ". Add --meter to include it.";
-    return out + "\n\n" + table_text(table, 0);
+    return out + recent_denials_text(value) + "\n\n" + table_text(table, 0);
 }
 
 // "Nobody" is true of a scope that was mistyped too. Says nothing where the caller may not look.
@@ -197,6 +212,7 @@ ExitCode explain_key(Api& api) {
     Parameters parameters = parameters_of(api.line(), {{"at", "at"},
                                                        {"secret", "secret"},
                                                        {"meter", "meters"},
+                                                       {"cost", "cost"},
                                                        {"scopes", "scopes"},
                                                        {"resource", "resource"},
                                                        {"environment", "environment"},

@@ -145,6 +145,7 @@ constexpr CommandFlag explain_flags[] = {
     {"at", "SEQ|TIME", "As of this event or time, instead of now; can be in the future"},
     {"secret", "NUMBER", "Version of the key's secret to explain [newest]"},
     {"derived", "FILE", "Explain the derived token in this file; - is standard input"},
+    {"cost", "NUMBER", "Quota units that the check would consume [1]"},
     {"meter", "LIST", "Units of meters, such as emails=3; a name alone counts 1"},
     scopes,
     resource,
