@@ -138,7 +138,8 @@ class Go(
         self.assertRegex(go("package", "test", "-race", "-count=1", MODULE), r"^ok\s")
 
     def test_the_handler_of_the_manual_always_has_a_key(self):
-        (example,) = code_blocks(ROOT / "docs/build/clients.md", "go")
+        blocks = code_blocks(ROOT / "docs/build/clients.md", "go")
+        (example,) = (block for block in blocks if "/leads" in block)
         example = example.replace('"hostreach"', '"acme"')
         code = MANUAL_PROGRAM % (self.proxy.url, self.server.root_token, example)
         driver = Driver([build("package", "manual", code)], {}, self.server.directory / "go.log")
