@@ -98,6 +98,7 @@ add_library(http_documents STATIC
     requests/query.cpp
     requests/read_only.cpp
     responses/api_error_rows.cpp
+    responses/denial_cause.cpp
     responses/field_problem_rows.cpp
     responses/messages.cpp
     responses/outcome_rows.cpp
@@ -343,6 +344,7 @@ add_library(http STATIC
     verify/account_limits.cpp
     verify/answers.cpp
     verify/authenticate.cpp
+    verify/check_cause.cpp
     verify/check_reader.cpp
     verify/check_writer.cpp
     verify/checker.cpp

@@ -138,9 +138,16 @@ Rejection no_such_workspace(const std::string& slug) {
     return rejection;
 }
 
-void answer_lacking_scope(Exchange& exchange, std::string_view scope) {
-    answer(exchange, ApiError::forbidden,
-           scope.empty() ? to_text(ApiError::forbidden) : insufficient_scope);
+void answer_lacking_scope(Exchange& exchange, std::string_view scope,
+                          std::string_view alternative) {
+    if (scope.empty()) {
+        answer(exchange, ApiError::forbidden, to_text(ApiError::forbidden));
+    } else {
+        const std::string detail = lacking_scope_text(exchange.locale(), scope, alternative);
+        const ExplainedError problem{
+            .error = ApiError::forbidden, .cause = detail, .replaces_text = true};
+        answer(exchange, problem, insufficient_scope);
+    }
     append_challenge(exchange.response.headers, api_realm, insufficient_scope, scope);
 }
 

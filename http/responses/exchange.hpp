@@ -71,8 +71,9 @@ void answer_problem(Exchange& exchange, const ExplainedError& problem);
 void answer_bad_header(Exchange& exchange, std::string_view name, FieldProblem problem);
 // 404. What is no slug may be a token by mistake: it is not repeated.
 Rejection no_such_workspace(const std::string& slug);
-// 403, which names the scope that the caller's key lacks.
-void answer_lacking_scope(Exchange& exchange, std::string_view scope);
+// 403, which names the scope that the caller's key lacks. The `alternative` would do as well.
+void answer_lacking_scope(Exchange& exchange, std::string_view scope,
+                          std::string_view alternative = {});
 // 401. `error` is what RFC 6750 calls what is wrong with the token, if there was one.
 void answer_unauthenticated(Exchange& exchange, std::string_view error = {});
 // 503 with Retry-After.

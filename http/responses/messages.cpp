@@ -142,6 +142,19 @@ std::string_view text_of(Locale locale, Outcome outcome) {
     return error_row(outcome).text.in(locale);
 }
 
+std::string lacking_scope_text(Locale locale, std::string_view scope,
+                               std::string_view alternative) {
+    constexpr Translated text{
+        "Your API key lacks the required scope: {0}. Use a key or session of the workspace system "
+        "that has it.",
+        "La clave de API no tiene el permiso necesario: {0}. Use una clave o sesión del espacio de "
+        "trabajo system que lo tenga."};
+    std::string scopes(scope);
+    if (!alternative.empty() && alternative != scope)
+        scopes.append(Translated(" or ", " o ").in(locale)).append(alternative);
+    return filled_in(text.in(locale), {&scopes, 1});
+}
+
 std::string_view title_of(Locale locale, ApiError error) {
     return error_row(error).title.in(locale);
 }

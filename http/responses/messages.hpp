@@ -23,9 +23,11 @@ std::string text_of(Locale locale, Refusal refusal, std::span<const std::string>
 std::string text_of(Locale locale, FieldProblem problem, std::span<const std::string> arguments);
 std::string text_of(Locale locale, TransportFault fault, std::size_t body_bytes_max = 0);
 std::string_view text_of(Locale locale, ApiError error);
-// What a denial says where the workspace has no text of its own. One text for all that is wrong
-// with a credential: who has none that works needs to know no more.
+// What a denial says if the workspace has no text of its own, and no DenialCause says more. Every
+// 401 has the same text, so that a workspace can hide its reason.
 std::string_view text_of(Locale locale, Outcome outcome);
+// For a caller of keyledger's own API. `alternative` may be empty.
+std::string lacking_scope_text(Locale locale, std::string_view scope, std::string_view alternative);
 
 // A few words.
 std::string_view title_of(Locale locale, ApiError error);

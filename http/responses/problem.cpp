@@ -102,9 +102,10 @@ int append_problem(std::string& out, const ProblemContext& context, TransportFau
 }
 
 int append_problem(std::string& out, const ProblemContext& context, const ExplainedError& problem) {
-    std::string detail(text_of(context.locale, problem.error));
+    std::string detail;
+    if (!problem.replaces_text) detail.append(text_of(context.locale, problem.error)).append(" ");
     JsonWriter writer(out);
-    write_head(writer, context, problem.error, detail.append(" ").append(problem.cause));
+    write_head(writer, context, problem.error, detail.append(problem.cause));
     if (!problem.check.empty()) writer.field("check", problem.check);
     writer.end_object();
     return status_of(problem.error);

@@ -96,6 +96,7 @@ struct ExplainedError {
     ApiError error;
     std::string_view cause;
     std::string_view check{};  // the one that a token has failed
+    bool replaces_text = false;  // the error's own text would mislead
 };
 int append_problem(std::string& out, const ProblemContext& context, const ExplainedError& problem);
 // invalid_request, with one entry in `errors` for each fault.

@@ -1,6 +1,7 @@
 #include "http/verify/answers.hpp"
 
 #include "http/verify/authenticate.hpp"
+#include "http/verify/check_cause.hpp"
 #include "http/verify/derived_lookup.hpp"
 #include "http/verify/key_document.hpp"
 #include "http/verify/limit_headers.hpp"
@@ -145,12 +146,6 @@ void append_quota_and_account(std::string& body, const Check& check) {
     JsonWriter writer(body);
     writer.key("derived").begin_object().field("id", check.derived->claims->id);
     writer.field("expiresAt", check.state->settings.expires_at).end_object().end_object();
-}
-
-std::vector<std::string_view> scopes_lacking(const Check& check) {
-    const auto wanted = check.question->scopes;
-    if (check.derived && check.state->scopes.empty()) return {wanted.begin(), wanted.end()};
-    return missing_scopes(*check.state, *check.workspace, wanted);
 }
 
 // What nearly all checks are answered, many thousand times a second: so most of it is put in as it
@@ -345,13 +340,13 @@ void answer_preflight(Exchange& exchange) {
 }
 
 void answer_denied(Exchange& exchange, const Check& check, std::string_view workspace,
-                   const CompiledDialect& dialect) {
+                   const CompiledDialect& dialect, const DenialCause* cause) {
     Response& response = exchange.response;
     std::string& headers = response.headers;
     response.status = status_of(check.outcome);
     response.content_type = {};
     response.body.clear();
-    dialect.append_body(response.body, check.outcome, exchange.request_id);
+    dialect.append_body(response.body, check.outcome, exchange.request_id, cause);
     append_header(headers, "Content-Type", dialect.content_type());
     if (!exchange.hides_ledger_headers)
         append_header(headers, "X-Keyledger-Code", to_text(check.outcome));

@@ -42,9 +42,9 @@ void answer_allowed(Exchange& exchange, const Check& check);
 void answer_preflight(Exchange& exchange);
 
 // A denial in the dialect of a workspace, as authorize and /v1/errors give it. The key's limits, if
-// it has any, stand in the headers.
+// it has any, stand in the headers. `cause` is as in CompiledDialect::append_body().
 void answer_denied(Exchange& exchange, const Check& check, std::string_view workspace,
-                   const CompiledDialect& dialect);
+                   const CompiledDialect& dialect, const DenialCause* cause);
 
 // Text for a header: percent-encoded where it is not visible ASCII, and `%` too.
 void append_percent_encoded(std::string& out, std::string_view text);

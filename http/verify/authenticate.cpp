@@ -233,7 +233,7 @@ asio::awaitable<std::optional<Caller>> Authenticator::require(const AccessRule& 
     const bool knows_links = rule.who == Who::admin_or_link || rule.who == Who::session;
     const bool is_known = found.is_admin || (knows_links && authority.is_link);
     if (found.outcome != Outcome::valid || !is_known) {
-        answer_refused_caller(exchange, found, scope);
+        answer_refused_caller(exchange, found, scope, rule.alternative_scope);
     } else if (rule.who == Who::session && !(found.is_admin && authority.signed_in)) {
         // The credential is good, but it has no session to show or end.
         answer_problem(exchange, ApiError::not_found);
@@ -247,7 +247,8 @@ asio::awaitable<std::optional<Caller>> Authenticator::require(const AccessRule& 
     co_return std::nullopt;
 }
 
-void answer_refused_caller(Exchange& exchange, const Caller& caller, std::string_view scope) {
+void answer_refused_caller(Exchange& exchange, const Caller& caller, std::string_view scope,
+                           std::string_view alternative_scope) {
     if (caller.unavailable) {
         answer_unavailable(exchange, *caller.unavailable);
         return;
@@ -264,7 +265,8 @@ void answer_refused_caller(Exchange& exchange, const Caller& caller, std::string
         default:
             // No scope helps a key of another workspace.
             answer_lacking_scope(exchange,
-                                 caller.outcome == Outcome::insufficient_scope ? scope : "");
+                                 caller.outcome == Outcome::insufficient_scope ? scope : "",
+                                 alternative_scope);
             break;
     }
     // The record tells a revoked token from an unknown one, though the response doesn't.

@@ -103,6 +103,7 @@ private:
 
 // Writes the refusal of a caller whose outcome is not valid, or whose key is none of `system`.
 // `scope` is what was asked for.
-void answer_refused_caller(Exchange& exchange, const Caller& caller, std::string_view scope);
+void answer_refused_caller(Exchange& exchange, const Caller& caller, std::string_view scope,
+                           std::string_view alternative_scope = {});
 
 }}  // namespace keyledger::http

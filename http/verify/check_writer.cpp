@@ -2,12 +2,14 @@
 
 #include "http/requests/query.hpp"
 #include "http/verify/browser.hpp"
+#include "http/verify/check_cause.hpp"
 #include "http/verify/derived_lookup.hpp"
 #include "http/verify/limit_headers.hpp"
 #include "http/verify/verify_batch_body.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "projections/export/value_json.hpp"
 
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -52,7 +54,8 @@ void CheckWriter::write_answer(DataRoute route, Exchange& exchange, const Check&
             answer_introspect(exchange, check);
             return;
         case DataRoute::me:
-            answer_me(exchange, check, tables_);
+            if (check.outcome == Outcome::valid || !write_denied_holder(exchange, check))
+                answer_me(exchange, check, tables_);
             return;
         default:
             break;
@@ -90,7 +93,15 @@ void CheckWriter::write_denied(DataRoute route, Exchange& exchange, const Worksp
         dialects_.of(workspace.document, workspace.revision, exchange.thread);
     // By default, Envoy gives its client all headers of a denial.
     exchange.hides_ledger_headers = route == DataRoute::ext_authz && !dialect.shows_code();
-    answer_denied(exchange, check, workspace.document.slug, dialect);
+    std::optional<DenialCause> cause;
+    if (dialect.names_cause(check.outcome))
+        cause = route == DataRoute::errors
+                    ? parse_denial_cause(header(exchange.request, cause_header).value_or(""),
+                                         check.outcome)
+                    : cause_of_denial(check);
+    answer_denied(exchange, check, workspace.document.slug, dialect, cause ? &*cause : nullptr);
+    if (cause && route == DataRoute::authorize && header(exchange.request, want_cause_header))
+        append_header(exchange.response.headers, cause_header, header_value_of(*cause));
     // A page must be able to see that its derived token has expired.
     const std::string_view page = check.question->origin;
     if (check.derived && !page.empty() && page == check.derived->claims->origin)
@@ -100,6 +111,23 @@ void CheckWriter::write_denied(DataRoute route, Exchange& exchange, const Worksp
     const std::string_view origin =
         check.asked.client ? origin_of_request(*check.asked.client) : check.question->origin;
     if (origins.allows(entry.slug, origin)) append_cors_headers(exchange.response.headers, origin);
+}
+
+// The route has keyledger's own errors, but says no more than the workspace's denials would.
+bool CheckWriter::write_denied_holder(Exchange& exchange, const Check& check) {
+    std::optional<DenialCause> cause = usual_cause(check.outcome);
+    if (!cause || !check.key || check.state->workspace == system_slug) return false;
+    const WorkspaceState& workspace = *check.key->workspace.state.load();
+    const CompiledDialect& dialect =
+        dialects_.of(workspace.document, workspace.revision, exchange.thread);
+    if (!dialect.names_cause(check.outcome)) return false;
+    if (std::optional<DenialCause> found = cause_of_denial(check)) cause = std::move(found);
+    const std::string detail = text_of(exchange.locale(), *cause);
+    answer_problem(
+        exchange,
+        ExplainedError{.error = ApiError::unauthenticated, .cause = detail, .replaces_text = true});
+    exchange.trail.cause = to_text(check.outcome);
+    return true;
 }
 
 void CheckWriter::write_client_answer(Exchange& exchange, const Check& check) {

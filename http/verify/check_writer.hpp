@@ -20,6 +20,8 @@ public:
 private:
     void write_denied(DataRoute route, Exchange& exchange, const WorkspaceEntry& entry,
                       const Check& check);
+    // Returns false, and writes nothing, unless the holder may learn why their key doesn't work.
+    bool write_denied_holder(Exchange& exchange, const Check& check);
     // Verify with "answer": true also returns the response that middleware sends to its client.
     void write_client_answer(Exchange& exchange, const Check& check);
 

@@ -51,7 +51,7 @@ void offer_basic(DataRoute route, Response& response) {
 // Returns false if the caller may not ask, and was told so.
 bool admit_judged(const Caller& caller, Exchange& exchange, Admitted& admitted) {
     if (caller.outcome != Outcome::valid || !caller.is_admin) {
-        answer_refused_caller(exchange, caller, verify_scope);
+        answer_refused_caller(exchange, caller, verify_scope, check_scope);
         return false;
     }
     admitted = {CallerKey::shown, caller.authority.bound_workspace, caller.authority.admin_key()};

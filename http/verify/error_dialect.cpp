@@ -14,6 +14,7 @@ namespace {
 constexpr std::array<std::string_view, 5> placeholders{"{status}", "{message}", "{code}", "{name}",
                                                        "{requestId}"};
 constexpr std::string_view status_placeholder = placeholders[0];
+constexpr std::string_view message_placeholder = placeholders[1];
 constexpr std::string_view code_placeholder = placeholders[2];
 constexpr std::string_view request_id_placeholder = placeholders[4];
 
@@ -21,6 +22,8 @@ constexpr std::string_view request_id_placeholder = placeholders[4];
 constexpr std::string_view problem_template =
     R"({"type":"urn:keyledger:problem:{code}","title":"{name}","status":"{status}",)"
     R"("detail":"{message}","code":"{code}","requestId":"{requestId}"})";
+
+using BodyPiece = CompiledDialect::Piece;
 
 // What stands for the placeholders but the request id, in their order.
 using Fillings = std::array<std::string, 4>;
@@ -70,34 +73,41 @@ public:
             case JsonKind::null:
             case JsonKind::boolean:
             case JsonKind::number:
-                append_json(pieces_.back(), value);
+                append_json(written(), value);
                 return;
         }
     }
 
-    std::vector<std::string> pieces() { return std::move(pieces_); }
+    std::vector<BodyPiece> pieces() { return std::move(pieces_); }
 
 private:
+    std::string& written() { return pieces_.back().text; }
+
+    void leave_gap(BodyPiece::Gap gap) {
+        pieces_.back().gap = gap;
+        pieces_.emplace_back();
+    }
+
     void add_items(const JsonValue& value, char open, char close) {
         char separator = open;
         for (const JsonValue& item : value.items) {
-            pieces_.back().push_back(separator);
+            written().push_back(separator);
             separator = ',';
             if (value.kind == JsonKind::object) {
-                JsonWriter(pieces_.back()).key(item.name);
+                JsonWriter(written()).key(item.name);
             }
             add(item);
         }
-        if (value.items.empty()) pieces_.back().push_back(open);
-        pieces_.back().push_back(close);
+        if (value.items.empty()) written().push_back(open);
+        written().push_back(close);
     }
 
     void add_string(std::string_view text) {
         if (text == status_placeholder) {
-            pieces_.back() += fillings_[0];
+            written() += fillings_[0];
             return;
         }
-        pieces_.back().push_back('"');
+        written().push_back('"');
         std::size_t plain = 0;
         for (std::size_t at = 0; at < text.size();) {
             const std::size_t which =
@@ -106,42 +116,42 @@ private:
                 ++at;
                 continue;
             }
-            pieces_.back() += escaped(text.substr(plain, at - plain));
+            written() += escaped(text.substr(plain, at - plain));
             at += placeholders[which].size();
             plain = at;
             if (placeholders[which] == request_id_placeholder)
-                pieces_.emplace_back();
+                leave_gap(BodyPiece::Gap::request_id);
+            else if (placeholders[which] == message_placeholder)
+                leave_gap(BodyPiece::Gap::message);
             else
-                pieces_.back() += escaped(fillings_[which]);
+                written() += escaped(fillings_[which]);
         }
-        pieces_.back() += escaped(text.substr(plain));
-        pieces_.back().push_back('"');
+        written() += escaped(text.substr(plain));
+        written().push_back('"');
     }
 
     const Fillings& fillings_;
-    std::vector<std::string> pieces_{1};
+    std::vector<BodyPiece> pieces_{1};
 };
 
-std::string_view look_up(const std::vector<std::pair<std::string, std::string>>* texts,
-                         Outcome outcome, std::string_view otherwise) {
-    if (!texts) return otherwise;
+// Null if the workspace has no text of its own for the outcome.
+const std::string* look_up(const std::vector<std::pair<std::string, std::string>>& texts,
+                           Outcome outcome) {
     const std::string status = std::to_string(status_of(outcome));
     for (const std::string_view wanted : {to_text(outcome), std::string_view(status)}) {
         const auto found = std::ranges::find(
-            *texts, wanted, [](const auto& pair) -> std::string_view { return pair.first; });
-        if (found != texts->end()) return found->second;
+            texts, wanted, [](const auto& pair) -> std::string_view { return pair.first; });
+        if (found != texts.end()) return &found->second;
     }
-    return otherwise;
+    return nullptr;
 }
 
+// The message is left to each answer.
 Fillings fillings_of(const WorkspaceDocument& document, const ErrorDialect* dialect,
                      Outcome outcome) {
-    const std::string_view message =
-        look_up(dialect ? &dialect->messages : nullptr, outcome, text_of(document.locale, outcome));
-    const std::string_view name =
-        look_up(dialect ? &dialect->names : nullptr, outcome, title_of(document.locale, outcome));
-    return {std::to_string(status_of(outcome)), std::string(message), std::string(to_text(outcome)),
-            std::string(name)};
+    const std::string* name = dialect ? look_up(dialect->names, outcome) : nullptr;
+    return {std::to_string(status_of(outcome)), std::string(), std::string(to_text(outcome)),
+            name ? *name : std::string(title_of(document.locale, outcome))};
 }
 
 }  // namespace
@@ -159,7 +169,7 @@ std::size_t count_placeholders(const JsonValue& body) {
     return count;
 }
 
-CompiledDialect::CompiledDialect(const WorkspaceDocument& document) {
+CompiledDialect::CompiledDialect(const WorkspaceDocument& document) : locale_(document.locale) {
     FaultList faults;
     const ErrorDialect* dialect = document.errors ? &*document.errors : nullptr;
     std::optional<JsonValue> body;
@@ -177,24 +187,32 @@ CompiledDialect::CompiledDialect(const WorkspaceDocument& document) {
         const Fillings fillings = fillings_of(document, dialect, outcome);
         Compiler compiler(fillings);
         compiler.add(*body);
-        pieces_[i] = compiler.pieces();
+        Body& compiled = bodies_[i];
+        compiled.pieces = compiler.pieces();
+        const std::string* own = dialect ? look_up(dialect->messages, outcome) : nullptr;
+        compiled.names_cause = !own && (shows_code_ || status_of(outcome) != 401);
+        if (const auto cause = compiled.names_cause ? usual_cause(outcome) : std::nullopt)
+            compiled.message = escaped(text_of(locale_, *cause));
+        else
+            compiled.message = escaped(own ? std::string_view(*own) : text_of(locale_, outcome));
     }
 }
 
-void CompiledDialect::append_body(std::string& out, Outcome outcome,
-                                  std::string_view request_id) const {
+void CompiledDialect::append_body(std::string& out, Outcome outcome, std::string_view request_id,
+                                  const DenialCause* cause) const {
     assert(outcome != Outcome::valid);
-    const std::vector<std::string>& pieces = pieces_[static_cast<std::size_t>(outcome)];
-    out += pieces.front();
-    if (pieces.size() == 1) return;
-    std::string safe;
-    if (!needs_no_escape(request_id)) {
-        safe = escaped(request_id);
-        request_id = safe;
-    }
-    for (std::size_t i = 1; i < pieces.size(); ++i) {
-        out += request_id;
-        out += pieces[i];
+    const Body& body = bodies_[static_cast<std::size_t>(outcome)];
+    assert(!cause || body.names_cause);
+    for (const auto& [text, gap] : body.pieces) {
+        out += text;
+        if (gap == Piece::Gap::message && cause)
+            out += escaped(text_of(locale_, *cause));
+        else if (gap == Piece::Gap::message)
+            out += body.message;
+        else if (gap == Piece::Gap::request_id && needs_no_escape(request_id))
+            out += request_id;
+        else if (gap == Piece::Gap::request_id)
+            out += escaped(request_id);
     }
 }
 

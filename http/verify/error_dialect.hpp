@@ -2,11 +2,13 @@
 // How a denial looks to a workspace's clients: the body that its document describes, made ready
 // once so that an answer is a few pieces put together.
 
+#include "http/responses/denial_cause.hpp"
 #include "ledger/rules/workspace.hpp"
 #include "ledger/values/outcome.hpp"
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,14 +38,33 @@ public:
     std::string_view content_type() const { return content_type_; }
     // Whether the body tells clients the code of a denial.
     bool shows_code() const { return shows_code_; }
-    // Appends the body of a denial; `outcome` is not `valid`.
-    void append_body(std::string& out, Outcome outcome, std::string_view request_id) const;
+    // Whether the message names the cause. It doesn't if the workspace has its own text, or for a
+    // 401 whose code the body hides.
+    bool names_cause(Outcome outcome) const {
+        return bodies_[static_cast<std::size_t>(outcome)].names_cause;
+    }
+    // Appends the body of a denial; `outcome` is not `valid`. A cause needs names_cause().
+    void append_body(std::string& out, Outcome outcome, std::string_view request_id,
+                     const DenialCause* cause = nullptr) const;
+
+    // Finished JSON, and what each answer puts behind it.
+    struct Piece {
+        enum class Gap : std::uint8_t { none, request_id, message };
+        std::string text{};
+        Gap gap = Gap::none;
+    };
 
 private:
+    struct Body {
+        std::vector<Piece> pieces;
+        std::string message;  // escaped; for a denial without a cause
+        bool names_cause = false;
+    };
+
+    Locale locale_;
     std::string content_type_;
     bool shows_code_ = false;
-    // By outcome; the request id stands between one piece and the next.
-    std::array<std::vector<std::string>, outcomes_count> pieces_;
+    std::array<Body, outcomes_count> bodies_;
 };
 
 }}  // namespace keyledger::http
