@@ -85,7 +85,8 @@ class Errors(unittest.TestCase):
     def named(self, heading):
         """What the first column has, below a heading."""
         section = self.page.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
-        cells = re.findall(r"^\| *([^|]*?) *\|", section, re.MULTILINE)[2:]
+        rows = re.sub(r"^\|.*\n\|-.*\n", "", section, flags=re.MULTILINE)  # without tables' heads
+        cells = re.findall(r"^\| *([^|]*?) *\|", rows, re.MULTILINE)
         return {name for cell in cells for name in re.findall(r"\w+", cell)}
 
     def test_each_code_of_the_api_is_explained(self):
