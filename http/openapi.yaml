@@ -6,89 +6,34 @@ info:
   version: "0.4.0"
   summary: Issues, checks and revokes API keys, and records every change and check in a tamper-evident ledger.
   description: |
-    A key has an ID, a life cycle, scopes and limits. Clients send a token, which is returned only once, when it
-    is created; the server stores only its SHA-256 digest. A key keeps its ID when its token is rotated. Every
-    change is an event in the ledger, and `seq` is the number of an event.
+    A key has an ID, scopes and limits. Its client sends a token, which is returned only once, because the server
+    stores only its SHA-256 digest. Every change is an event in the ledger, and `seq` is the number of an event. These
+    are the rules for all requests in brief. The manual's page `docs/reference/conventions.md` has examples and
+    details.
 
-    **Authentication.** Send `Authorization: Bearer TOKEN` or `X-Api-Key: TOKEN`. If both are sent and differ,
-    the response is 400 (401 on `/v1/me`). Operations that name a scope need a key of the workspace `system`
-    with that scope.
-
-    **Admin keys**, the keys of `system`, can be changed or ended only by a caller that has all their scopes
-    (403 `beyond_authority`). A new one inherits the caller's end, `allowedIps`, `rateLimit` and `quota` where the
-    request leaves them out. A caller can't create a less restricted one, nor rotate, resume or widen it (403
-    `exceeds_caller`). The end of a caller is the expiry of its key, of its token's grace period or of its
-    session, whichever comes first. A caller's address is the last one in `X-Forwarded-For` that is not in
-    `trusted_proxies`, if the request comes from such a proxy.
-
-    **Requests** have JSON bodies in UTF-8 with camelCase fields: at most 1 MiB (8 MiB for imports, leak reports
-    and `/v1/tokens:...`) and 32 levels deep. Unknown fields, duplicate fields, wrong types and strings that are too
-    long are rejected with 400, with one entry in `errors` for each (at most 50), and nothing is changed. Times
-    are RFC 3339 in UTC with milliseconds; requests also accept a date, or a relative time such as `30d`, `+7d`
-    or `-2h`. A date is a day in UTC: it means the start of the day, or the whole day at the end of a range.
-    Durations are a whole number and a unit: `0s`, `15m`, `24h`, `30d`.
-    The texts and lists of one key may take 24,576 bytes together, and a portal link's token 7,168, even if each
-    field is within its own limit. A large body gets 503 with `Retry-After` while others use up the memory for bodies.
-
-    **Errors** of the API are RFC 9457 problem documents with a stable `code`, in English or Spanish depending
-    on `Accept-Language`. Besides the errors that an operation lists, every operation can return 400
-    (`invalid_request`, for malformed HTTP), 405 (with `Allow`), 408, 413, 414, 417, 431, 500, 501, 503 or 505.
-
-    **Every response** has `X-Request-Id` (the request's own if it is 1 to 128 characters of `A-Za-z0-9._-`,
-    otherwise the trace ID of a change's valid `traceparent`, or a new
-    one) and `X-Ledger-Seq`, the newest event that the response is guaranteed to reflect; for a
-    write this is its own event. Any request can set `X-Ledger-At-Least: SEQ`: the node then answers only from a
-    state that is at least this new, or returns 503 `stale` after a second. `X-Ledger-At-Least: latest` stands
-    for everything that any node had confirmed before the request, as agreed by a majority of the cluster (a
-    linearizable read).
-
-    **Formats.** If a change moves the ledger to a newer format, its response has `X-Ledger-Format-Moved` with
-    that format. Versions that don't read it can no longer open the ledger. The setting `format_max` prevents this.
-
-    **Quarantine.** If the ledger does not match its last signed checkpoint, it is in quarantine. Every response
-    then has `X-Ledger-Quarantine` with the reason; checks return 503 `stale`, changes return 503 `unavailable`,
-    and existing data can be read.
-
-    **Clusters.** You can send any request to any node. The leader makes all changes, and other nodes forward
-    its response. Each node answers everything else from its own data. If a node has had no recent contact with
-    the others, it may lack a revocation: it then returns 503 `stale` to every request that needs
-    authentication, except checks in workspaces with `onStale: "serve"`. Those are answered with
-    `X-Ledger-Stale`, the number of milliseconds in which changes may be missing. 503 `unavailable` means that
-    nothing was changed, and `outcome_unknown` that the result is not known: repeat the request with the same
-    `Idempotency-Key`.
-
-    A change that can make checks fail (revoking, suspending or rotating a key, ending its old tokens, or
-    changing its scopes, its settings or its workspace) is confirmed once no node accepts the key any more: `X-Ledger-Effective` is then
-    `cluster`. `X-Ledger-Not-Reached` names nodes that did not confirm, but whose read lease has expired.
-    `leased` instead means that some nodes may accept the key for a while, because a workspace prefers stale
-    answers to none. The response then also has the field `staleNodes`, whatever its schema: `[{"id": "4",
-    "edge": true, "api": "https://...", "until": null}]`. These nodes may still accept the key until the time
-    `until` or, if it is null, until they are reached again or stopped. With `staleFor`, the header
-    `X-Ledger-Effective-By` has the time by which the change holds everywhere, unless a node has no limit.
-
-    A change that only allows more (creating a workspace, key, account or console session; importing, resuming or
-    crediting) also waits for the other nodes and edges, and then has the same two headers. It waits at most 1 s for
-    a new key, account or session, so that no timeout loses a token, and 5 s otherwise. `leased` then means that the
-    nodes in `X-Ledger-Not-Reached` may still deny the key. `?wait=false` skips the wait. The operations don't list
-    that parameter, because generated Java clients can't have one of that name.
-
-    **Retries.** A POST, PUT, PATCH or DELETE that writes accepts `Idempotency-Key`, which is kept for 24 hours
-    for each caller, method and path. The same key and body return the same response, with `Idempotent-Replayed:
-    true`, and create no second event; a different body is rejected with 422. The quoted form of
-    draft-ietf-httpapi-idempotency-key-header is the same key as its content. A repeat is recognized before
-    `If-Match` is checked. Rejected requests are not kept, nor are requests that had nothing left to do.
-
-    **Concurrent changes.** `If-Match: "REVISION"`, with the value of `ETag`, makes a change apply only to that
-    revision; otherwise the response is 412, and nothing is changed. `revision` in the body works like
-    `If-Match`. You can send back what you read: read-only fields are accepted if they have their current value,
-    and rejected by name if not. Every body of a write can have `reason`, which is recorded in the event, and
-    `force`, which allows a change that leaves no administrator key.
-
-    **Ledger format 3** is needed for calendar windows, accounts, charges, credits, `allowedOrigins` and
-    `maxKeyLifetime`. Until all nodes of the cluster can read it, such requests are rejected with 409 and the rule
-    `upgrade_unfinished`. The first one raises the ledger to that format, which older versions can't open.
-
-    **Lists** accept `limit` and `cursor`, and return `items` and `nextCursor`.
+    - **Authentication.** Send `Authorization: Bearer TOKEN` or `X-Api-Key: TOKEN`. An operation that names a scope
+      needs an administrator key (a key of the workspace `system`) with that scope. No caller can grant more than it
+      has (403).
+    - **Bodies** are JSON of at most 1 MiB, or 8 MiB for imports and lists of tokens. Unknown fields are rejected
+      with 400. A change can have a `reason`, which is recorded. `PATCH` is a JSON merge patch: null clears a field.
+    - **Times** are RFC 3339 in UTC. Requests also accept a date, or a relative time such as `30d` or `-2h`. Durations
+      look like `15m` or `24h`.
+    - **Lists** accept `limit` and `cursor`, and return `items` and `nextCursor`. Continue until `nextCursor` is null.
+    - **Errors** are problem documents (RFC 9457) with a stable `code`. Besides those that it lists, every operation
+      can return 400, 405, 408, 413, 414, 417, 431, 500, 501, 503 or 505.
+    - **Retries.** A change with an `Idempotency-Key` is made only once within 24 hours. Its repeats have
+      `Idempotent-Replayed: true`. After 503 `unavailable` nothing was changed, but after `outcome_unknown` you must
+      repeat the request with the same key.
+    - **Revisions.** With `If-Match: "REVISION"`, or `revision` in the body, a change gets 412 if the record has
+      changed since you read it.
+    - **Clusters.** Any node takes any request. To read your own write on another node, send its `X-Ledger-Seq` as
+      `X-Ledger-At-Least`, or send `latest`. A node that may lack a revocation returns 503 `stale`.
+      `X-Ledger-Effective: cluster` means that a change holds on every node. With `leased`, the nodes in
+      `X-Ledger-Not-Reached` or in the field `staleNodes` may not have it yet. Changes that only allow more skip that
+      wait with `?wait=false`.
+    - **The ledger's state.** `X-Ledger-Format-Moved` means that a change has moved the ledger to a newer format,
+      which older versions can't open. `X-Ledger-Quarantine` means that the ledger has failed verification, so checks
+      and changes get 503.
   license:
     name: Apache 2.0
     identifier: Apache-2.0
@@ -144,7 +89,9 @@ paths:
       tags: [Workspaces]
       operationId: listWorkspaces
       summary: List workspaces
-      description: Scope `workspaces:read`. A key that is bound to a workspace sees only that one.
+      description: |
+        Scope `workspaces:read`. Returns the workspaces with their settings. A caller that is bound to a workspace
+        sees only that one.
       parameters:
         - $ref: '#/components/parameters/limitParam'
         - $ref: '#/components/parameters/cursorParam'
@@ -173,7 +120,9 @@ paths:
       tags: [Workspaces]
       operationId: createWorkspace
       summary: Create a workspace
-      description: Scope `workspaces:write`.
+      description: |
+        Scope `workspaces:write`. A workspace holds the keys of one product, and defines their token prefix,
+        environments and scopes. Create one before your first key.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -247,7 +196,9 @@ paths:
       tags: [Workspaces]
       operationId: getWorkspace
       summary: Get a workspace
-      description: Scope `workspaces:read`. Also 404 if `asOf` is before the workspace was created.
+      description: |
+        Scope `workspaces:read`. Returns the workspace's settings. The response is also 404 if `asOf` is before the
+        workspace was created.
       parameters:
         - $ref: '#/components/parameters/asOfParam'
         - name: counts
@@ -421,18 +372,22 @@ paths:
                 properties:
                   items:
                     type: array
+                    description: The profiles, each a complete workspace document.
                     items:
                       $ref: '#/components/schemas/WorkspaceDocument'
                   omitted:
                     type: array
+                    description: The fields that were left out, because the ledger's format lacks them.
                     items:
                       type: object
                       required: [profile, field, format]
                       properties:
                         profile:
                           type: string
+                          description: The slug of the profile.
                         field:
                           type: string
+                          description: The name of the field.
                         format:
                           description: The ledger format that the field needs.
                           type: integer
@@ -453,13 +408,16 @@ paths:
       operationId: listKeys
       summary: List the keys of a workspace
       description: |
-        Scope `keys:read`. Returns the keys that match all given filters, without accounts. In the order of creation
-        and without `counts`, all items of a page reflect the same event.
+        Scope `keys:read`. Returns the keys that match all the filters that you give. Accounts are not included.
+        Follow `nextCursor` until it is null; the last page can be empty.
 
-        Follow `nextCursor` until it is null; the last page can be empty. Ties are sorted by creation. A use of which
-        only the day is known counts until midnight (UTC). In `health`, a quota's `total` includes credits, and leased
-        units count as used. After a restart, a `refusal` may have only its minute, and that minute's most frequent
-        code. While a node first builds its index of usage, `refused` and `revokedTried` get 503.
+        Keys that are equal in the requested order are sorted by creation. If you list in the order of creation and
+        without `counts`, all items of a page show the state after the same event.
+
+        If only the day of a use is still known, the use counts as made at the end of that day in UTC. In `health`, a
+        quota's `total` includes credits, and leased units count as used. After a restart, a `refusal` may have only
+        its minute, and the most frequent code of that minute. While a node first builds its index of usage, requests
+        with `refused` or `revokedTried` get 503.
       parameters:
         - $ref: '#/components/parameters/limitParam'
         - $ref: '#/components/parameters/cursorParam'
@@ -492,7 +450,9 @@ paths:
             type: boolean
         - name: usedSince
           in: query
-          description: Only keys with a use, as `unusedSince` defines it, at or after this time. Not with `asOf`.
+          description: |
+            Only keys that were used at or after this time. A use is a check that was allowed, or that only a rate
+            limit or quota denied. It can't be combined with `asOf`.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: revokedTried
@@ -509,7 +469,8 @@ paths:
             type: boolean
         - name: status
           in: query
-          description: 'One or more, comma-separated: `active,suspended`.'
+          description: |
+            Only those with one of these statuses, separated by commas: `active,suspended`.
           style: form
           explode: false
           schema:
@@ -519,16 +480,18 @@ paths:
               $ref: '#/components/schemas/KeyStatus'
         - name: plan
           in: query
-          description: Only those that have this plan themselves.
+          description: Only keys that name this plan themselves. Keys that have it through their customer don't match.
           schema:
             $ref: '#/components/schemas/Slug'
         - name: environment
           in: query
+          description: Only those of this environment.
           schema:
             type: string
             minLength: 1
         - name: owner
           in: query
+          description: Only those of this owner.
           schema:
             type: string
             minLength: 1
@@ -551,11 +514,13 @@ paths:
             $ref: '#/components/schemas/TimeParameter'
         - name: expiresBefore
           in: query
+          description: Only keys that expire before this time. `7d` means within the next 7 days.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: oldHash
           in: query
-          description: Only keys that have, or don't have, the field `oldHash`.
+          description: |
+            Whether the key still has another system's hash, because its imported token hasn't been checked yet.
           schema:
             type: boolean
         - name: rotatedBefore
@@ -583,7 +548,8 @@ paths:
         - name: q
           in: query
           description: |
-            Part of the name, owner, ID or hint, or the beginning of a token. Ignores case and accents.
+            Only keys whose name, owner, ID or hint contains this text, or whose token begins with it. Case and
+            accents are ignored.
           schema:
             type: string
             minLength: 1
@@ -616,7 +582,11 @@ paths:
       tags: [Keys]
       operationId: createKey
       summary: Create a key
-      description: Scope `keys:write`. The token is returned only in this response.
+      description: |
+        Scope `keys:write`. Creates a key and returns its token. Hand the token to its client now: the server stores
+        only a digest, so it can't show the token again.
+
+        If `owner` is a customer, the key shares that customer's plan and limits.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -636,7 +606,7 @@ paths:
                 window: 30d
       responses:
         '200':
-          description: The request repeats an earlier one; the token can't be returned again.
+          description: The request repeats an earlier one, so no key was created and `token` is null.
           headers:
             X-Request-Id:
               $ref: '#/components/headers/RequestId'
@@ -737,12 +707,14 @@ paths:
       operationId: createPlan
       summary: Create a plan
       description: |
-        Scope `workspaces:write`. A plan has limits for the keys and accounts that name it in `plan`. Each of them
-        has its own counters. The workspace `system` has no plans. Needs ledger format 4.
+        Scope `workspaces:write`. A plan is a named set of limits. Every customer, account or key that names it in
+        `plan` gets these limits, with counters of its own. Needs ledger format 4.
 
-        A key or plain account whose own quota omits `window` copies the omitted fields from the plan once. Its
-        `billingAnchor` is copied into that quota too, unless the request gives an `anchor`. `system` has no plans
-        because a restricted administrator could raise their own limits through one.
+        If a key or plain account has its own quota and omits `window`, the omitted fields are copied from the plan
+        once. Its `billingAnchor` is copied into that quota too, unless the request gives an `anchor`.
+
+        The workspace `system` has no plans, because a restricted administrator could raise their own limits through
+        one.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -832,12 +804,12 @@ paths:
       operationId: changePlan
       summary: Update a plan
       description: |
-        Scope `workspaces:write`. A JSON merge patch (RFC 7396). One event changes the limits of all keys and
-        accounts on the plan, and what they have used stays.
+        Scope `workspaces:write`. Changes the limits of everybody on the plan at once, with one event. What they have
+        used stays. The body is a JSON merge patch (RFC 7396).
 
-        Keys keep their revisions and cause no `api_key.updated`, unless a shorter window leaves a debt or spent
-        credits behind, or `nextPlanAt` moves. Each key or account that has already reached the new quota causes
-        `api_key.quota_reached`.
+        The keys and accounts on the plan keep their revisions and cause no `api_key.updated` notice, unless a shorter
+        window leaves a debt or spent credits behind, or `nextPlanAt` moves. Each one that has already reached the new
+        quota causes `api_key.quota_reached`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -980,7 +952,8 @@ paths:
       operationId: listCustomers
       summary: List the customers of a workspace
       description: |
-        Scope `keys:read`. Includes closed customers, unless `status` leaves them out. `counts` has them as `revoked`.
+        Scope `keys:read`. The list includes closed customers, unless `status` leaves them out. In `counts`, closed
+        customers are counted as `revoked`.
       parameters:
         - $ref: '#/components/parameters/limitParam'
         - $ref: '#/components/parameters/cursorParam'
@@ -1005,12 +978,14 @@ paths:
             maxLength: 256
         - name: owner
           in: query
+          description: Only the customer with this owner.
           schema:
             type: string
             minLength: 1
         - name: status
           in: query
-          description: 'One or more, comma-separated: `active,suspended`.'
+          description: |
+            Only those with one of these statuses, separated by commas: `active,suspended`.
           style: form
           explode: false
           schema:
@@ -1117,7 +1092,8 @@ paths:
       operationId: getCustomer
       summary: Get a customer
       description: |
-        Scope `keys:read`. Also 404 if the owner was no customer yet at `asOf`.
+        Scope `keys:read`. Returns the customer's status, plan, billing period and balance. The response is also 404
+        if the owner was not yet a customer at `asOf`.
       parameters:
         - $ref: '#/components/parameters/asOfParam'
         - $ref: '#/components/parameters/listHealthParam'
@@ -1152,22 +1128,27 @@ paths:
       operationId: setCustomer
       summary: Create or update a customer
       description: |
-        Scope `keys:write`. Every key of the owner belongs to the customer from now on. Omitted fields stay as they
-        are, so the request is safe to repeat and never lifts a limit by omission. It reopens a closed customer, who
-        keeps what they have used. With `If-Match`, the customer must exist, and with `If-None-Match: *` they must
-        not. An `Idempotency-Key` can't be used for two owners (422). Needs ledger format 5.
+        Scope `keys:write`. Makes the owner a customer, or updates the customer. All of the owner's keys then share
+        the customer's plan and limits. Fields that you omit stay as they are, so the request is safe to repeat, and
+        can't lift a limit by accident. Needs ledger format 5.
 
-        An owner has up to 200 characters, without control characters. Case matters, but invisible characters and
-        the encoding of accents don't. keyledger neither logs nor stores the path. A new customer without `plan`
-        starts on the workspace's `defaultPlan`. If neither the quota nor the plan has a `window`, it is `month`. A
-        time in `billingAnchor` is stored as its day in the quota's time zone. Closing the customer cancels their
-        `nextPlan`. So does another `plan`, unless the request repeats `nextPlan`. After a change of calendar, it waits
-        for the end of the new period.
+        A new customer without `plan` starts on the workspace's `defaultPlan`. If neither the quota nor the plan has a
+        `window`, it is `month`. A time in `billingAnchor` is stored as its day in the quota's time zone. A closed
+        customer is reopened, and keeps what they have used.
 
-        An owner who has keys is adopted as in adoptCustomers. If the request states a plan or a limit, only
-        `several_accounts` and `account_shared` refuse it: a plan that all keys share moves to the customer, and
-        their own limits stay. For an owner without an account or limits, this request is a sign-up, which bills no
-        earlier usage.
+        To create only, send `If-None-Match: *`. To update only, send `If-Match`. An `Idempotency-Key` can't be used
+        for two owners (422).
+
+        An owner has up to 200 characters, without control characters. Case matters, but invisible characters and the
+        encoding of accents don't. keyledger neither logs nor stores the path.
+
+        A scheduled `nextPlan` is cancelled if you close the customer, or if you set another `plan` without repeating
+        `nextPlan`. If you change the customer's calendar, it waits for the end of the new period.
+
+        An owner who already has keys is adopted, as by `customers:adopt`. If the request states a plan or a limit,
+        only the rules `several_accounts` and `account_shared` can refuse that. A plan that all the keys share then
+        moves to the customer, and the keys' own limits stay. For an owner without an account or limits, the request
+        counts as a sign-up, so their earlier usage is not billed.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1239,7 +1220,8 @@ paths:
       operationId: changeCustomer
       summary: Update a customer
       description: |
-        Scope `keys:write`. Like setCustomer, but it neither creates a customer (404) nor reopens one (409).
+        Scope `keys:write`. Changes the fields that you send, like `PUT`. Unlike `PUT`, it neither creates a customer
+        (404) nor reopens a closed one (409).
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1301,11 +1283,12 @@ paths:
       operationId: suspendCustomer
       summary: Suspend a customer until they are resumed
       description: |
-        Scope `keys:write`. All their keys are denied as `suspended`.
+        Scope `keys:write`. All of the customer's keys are denied as `suspended` until you resume the customer.
 
-        This is one event and one notice. Keys get `accountSuspendedAt`, while their `status`, its filter and the
-        workspace's counts don't change. Explanations, reports, reviews and `tokenStatus` show them as suspended,
-        and listAccess omits them. The suspension is in the customer's proof, not in the keys' proofs.
+        The suspension is one event and one notice, however many keys the customer has. The keys get
+        `accountSuspendedAt`, but keep their own `status`, so the filter `status` and the workspace's counts still
+        treat them as before. Explanations, reports, reviews and `tokenStatus` show them as suspended, and
+        `/v1/access` omits them. The suspension is in the customer's proof, not in the proofs of the keys.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1360,7 +1343,7 @@ paths:
       operationId: resumeCustomer
       summary: Resume a suspended customer
       description: |
-        Scope `keys:write`. Keys that were suspended individually stay suspended.
+        Scope `keys:write`. The customer's keys work again, except for those that you have suspended individually.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1471,7 +1454,9 @@ paths:
       operationId: creditCustomer
       summary: Add credits to a customer's quota
       description: |
-        Scope `keys:write`. Like creditKey. Negative `units` undo a credit.
+        Scope `keys:write`. Adds `units` that the customer can use beyond their limit. Credits pay off a debt first,
+        are used after the units of the window, and don't expire. Negative `units` take back unspent credits. The
+        errors are those of `/v1/keys/{id}:credit`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1532,8 +1517,8 @@ paths:
       operationId: chargeCustomer
       summary: Charge a customer for work that is done
       description: |
-        Scope `keys:verify` or `keys:write`. Like chargeKey, for work that belongs to no key. `keyId` in the response
-        is the customer's `id`.
+        Scope `keys:verify` or `keys:write`. Bills the customer for work that belongs to none of their keys. It works
+        like `/v1/keys/{id}:charge`, and `keyId` in the response is the customer's `id`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -1589,9 +1574,8 @@ paths:
       operationId: refundCustomer
       summary: Give back units that a customer has used
       description: |
-        Scope `keys:verify` or `keys:write`. Takes up to `cost` units off the customer's bill; `refunded` says how many.
-
-        The bound is what they have used with any key.
+        Scope `keys:verify` or `keys:write`. Takes up to `cost` units off the customer's bill, but no more than they
+        have used with all their keys. `refunded` says how many were given back.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -1691,6 +1675,49 @@ paths:
           $ref: '#/components/responses/TooManyRequests'
         '503':
           $ref: '#/components/responses/Unavailable'
+  /v1/workspaces/{workspace}/customers/{owner}/checks:
+    parameters:
+      - $ref: '#/components/parameters/workspaceParam'
+      - $ref: '#/components/parameters/ownerParam'
+    get:
+      tags: [Customers]
+      operationId: listCustomerChecks
+      summary: List the recent checks of a customer
+      description: |
+        Scopes `events:read` and `keys:read`. Lists the checks, charges and refunds of all the customer's keys, and
+        the charges and refunds to the customer itself, newest first. Paging works as in listKeyChecks.
+
+        A key counts for the time in which it belonged to the customer. If an edge reports a check more than 10
+        minutes after the key has moved, the check is listed for the key's next customer.
+      parameters:
+        - $ref: '#/components/parameters/limitParam'
+        - $ref: '#/components/parameters/cursorParam'
+        - $ref: '#/components/parameters/deniedChecksParam'
+        - $ref: '#/components/parameters/checksSinceParam'
+      responses:
+        '200':
+          description: One page of checks.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RecordedCheckPage'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
   /v1/workspaces/{workspace}/accounts:
     parameters:
       - $ref: '#/components/parameters/workspaceParam'
@@ -1716,6 +1743,7 @@ paths:
             $ref: '#/components/schemas/Slug'
         - name: environment
           in: query
+          description: Only those of this environment.
           schema:
             type: string
             minLength: 1
@@ -1728,12 +1756,14 @@ paths:
             maxLength: 256
         - name: owner
           in: query
+          description: Only those of this owner.
           schema:
             type: string
             minLength: 1
         - name: status
           in: query
-          description: 'One or more, comma-separated: `active,suspended`.'
+          description: |
+            Only those with one of these statuses, separated by commas: `active,suspended`.
           style: form
           explode: false
           schema:
@@ -2072,7 +2102,7 @@ paths:
       tags: [Incidents]
       operationId: revokeKeys
       summary: Revoke all keys of an owner, or a list of keys
-      description: Scope `keys:write`. Permanent, and recorded as one entry in the ledger; at most 10,000 keys.
+      description: Scope `keys:write`. Revokes up to 10,000 keys permanently, in one step.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -2365,9 +2395,11 @@ paths:
       operationId: getKey
       summary: Get a key
       description: |
-        Scope `keys:read`. Also returns an account, by its ID. Also 404 if `asOf` is before the key was created.
-        With `asOf`, the remaining quota is computed from at most the newest 1,000 events with checks of the key,
-        so it is too high if the window had more.
+        Scope `keys:read`. Returns the key's settings, status and remaining quota, but never its token. With the ID of
+        an account, it returns the account.
+
+        With `asOf`, the response is 404 if the key did not exist yet. The remaining quota is then computed from at
+        most the newest 1,000 events with checks of the key, so it is too high if the window had more.
       parameters:
         - $ref: '#/components/parameters/asOfParam'
         - $ref: '#/components/parameters/listHealthParam'
@@ -2400,15 +2432,19 @@ paths:
       operationId: changeKey
       summary: Update a key
       description: |
-        Scope `keys:write`. A JSON merge patch (RFC 7396): objects are merged, arrays are replaced, and null
-        clears a field. The name can't be cleared. `environment` can't be changed after the key is created:
-        create a new key, and revoke the old one. Use `PUT /v1/keys/{id}/scopes` to change `scopes`. Changing
-        the limit of a quota changes the remaining units by the difference, but never below 0. A `quota` that
-        overrides the plan's keeps the window, time zone and anchor in force, unless the patch names others.
+        Scope `keys:write`. Changes the fields that you send, and leaves the others as they are. The body is a JSON
+        merge patch (RFC 7396): objects are merged, arrays are replaced, and null clears a field.
 
-        `resource` and `notBefore` can be changed once all nodes of the cluster can read ledger format 3; until
-        then the response is 409 with the rule `upgrade_unfinished`. The first such change raises the ledger to
-        that format, which older versions can't open.
+        The name can't be cleared. To change `scopes`, use `PUT /v1/keys/{id}/scopes`. `environment` can't be changed:
+        create a new key, and revoke the old one.
+
+        If you change the limit of a quota, the remaining units change by the same amount, but never go below 0. A
+        `quota` that overrides the plan's keeps the window, time zone and anchor in force, unless the patch names
+        others.
+
+        Changing `resource` or `notBefore` needs ledger format 3. Until all nodes of the cluster can read it, the
+        response is 409 with the rule `upgrade_unfinished`. The first such change moves the ledger to that format,
+        which older versions can't open.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2467,9 +2503,11 @@ paths:
       operationId: setScopes
       summary: Replace the scopes of a key
       description: |
-        Scope `keys:write`. If `emptyScopes` of the workspace is `all`, an empty list grants full access and
-        needs `"all": true`; otherwise the response is 409. This prevents that removing the last scope grants
-        everything. It is not needed if the list is already empty.
+        Scope `keys:write`. Gives the key exactly the scopes in the request. Its token stays the same.
+
+        If the workspace has `emptyScopes: all`, an empty list grants full access. So that removing the last scope
+        doesn't grant everything by accident, you must then confirm it with `"all": true`, or the response is 409. You
+        needn't confirm if the list is already empty.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2525,8 +2563,11 @@ paths:
       operationId: rotateKey
       summary: Rotate the token of a key
       description: |
-        Scope `keys:write`. The old token stays valid until the grace period ends. With a grace period of 0, all
-        older tokens are invalid immediately, including those in an earlier grace period.
+        Scope `keys:write`. Gives the key a new token, and keeps its ID, scopes, limits and history. The old token
+        works until `grace` has passed, so that the client has time to switch.
+
+        Without a grace period, all older tokens stop working immediately, including those that are in an earlier
+        grace period.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2584,7 +2625,10 @@ paths:
       operationId: revokeKey
       summary: Revoke a key permanently
       description: |
-        Scope `keys:write`. If the key is already revoked, the response is the same, and no event is created.
+        Scope `keys:write`. Ends the key and all its tokens. This can't be undone, so suspend a key that you may need
+        again.
+
+        Revoking a key that is already revoked gives the same response, and creates no event.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2746,8 +2790,9 @@ paths:
       operationId: suspendKey
       summary: Suspend a key until it is resumed
       description: |
-        Scope `keys:write`. With the ID of an account, all its keys are denied as `suspended`; that needs ledger
-        format 4.
+        Scope `keys:write`. The key's checks are denied as `suspended` until you resume it.
+
+        With the ID of an account, this denies all keys in the account, and needs ledger format 4.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2870,7 +2915,7 @@ paths:
       tags: [Keys]
       operationId: resumeKey
       summary: Resume a suspended key
-      description: Scope `keys:write`.
+      description: Scope `keys:write`. Ends a suspension, so that the key's token works again.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2976,17 +3021,18 @@ paths:
       operationId: chargeKey
       summary: Charge a key for work that is done
       description: |
-        Scope `keys:verify` or `keys:write`; a trusted address is not enough. Takes `cost` from the quota of the
-        key and from that of its account, even if that leaves less than 0. Rate limits are not affected. Revoked,
-        expired and suspended keys can be charged, as can keys without a quota: the cost shows in their usage.
+        Scope `keys:verify` or `keys:write`; a trusted address is not enough. Use a charge when you know the cost only
+        after the work is done. It takes `cost` from the quotas of the key and of its account, even if that leaves
+        less than 0. Rate limits are not affected.
 
-        With an `Idempotency-Key`, a repeated request takes nothing and returns the same `remaining`. Workers
-        that may repeat each other's charges must use the same credential.
+        Send an `Idempotency-Key`, so that a repeated request takes nothing and returns the same `remaining`. Workers
+        that may repeat each other's charges must use the same credential, because each caller has its own idempotency
+        keys.
 
-        `meters` count toward the customer's named quotas in their current windows, all or none of them.
-
-        A charge to a plain account's own ID shows in its usage, but not in the workspace's. listKeyEvents with
-        `uses` lists charges and refunds.
+        You can also charge a key that is revoked, expired or suspended, or that has no quota: the cost shows in its
+        usage. `meters` count toward the customer's named quotas in their current windows, either all of them or none.
+        A charge to a plain account's own ID shows in the account's usage, but not in the workspace's.
+        `/v1/keys/{id}/checks` lists charges and refunds.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -3041,28 +3087,31 @@ paths:
       operationId: refundKey
       summary: Give back units that a key has used
       description: |
-        Scope `keys:verify` or `keys:write`; a trusted address is not enough. Gives up to `cost` units back to the
-        quotas of the key and its account, but only units that the key used in their current windows. It first
-        lessens a debt, then restores spent credits, then units of the window. Without a quota, the key's recorded
-        usage is the bound. An account's own ID gets back only what was charged to that ID.
-        Keys of `system` get no refunds (409 `workspace_reserved`).
+        Scope `keys:verify` or `keys:write`; a trusted address is not enough. Takes up to `cost` units that the key
+        has used off the bill. `refunded` says how many were given back. With an `Idempotency-Key`, a repeated request
+        gives nothing more back, and returns the same response.
 
-        For each of `meters`, the customer gets back their newest units, at most those that the key used for them.
+        Units that were used in the current window also return to the quotas of the key and its account. They first
+        reduce a debt, then restore spent credits, and then the window's own units. Units of earlier windows only come
+        off the bill, and `refunded` includes them. From ledger format 6 on, a customer also gets back the credits
+        that paid for units of this or the previous billing period.
 
-        With an `Idempotency-Key`, a repeated request gives nothing back and returns the same response.
+        A refund never exceeds the key's recorded usage. If the key has a customer, or if only its account has a
+        quota, only the usage since the key joined them counts. An account's own ID gets back only what was charged to
+        that ID. A key of a free environment gets back nothing, keys of `system` get 409 `workspace_reserved`, and
+        unused leased units are not refunded.
 
-        Units of earlier windows come off the bill, and `refunded` includes them. From ledger format 6 on, a customer
-        also gets back the credits that paid for units of this or the previous billing period. If the key has a
-        customer, or its account has its only quota, the bound is its usage since it joined them. A customer gets
-        back their newest units, whichever key used them, and no more than earlier refunds have left. In a statement's
-        `lines`, the refund comes off the key's environment as long as that has units left. A key of a free
-        environment gets back nothing. Unused leased units are not refunded. A refund changes no rate limit or count
-        of checks, and repeats no notice; an empty one appears as a charge of 0.
+        A customer gets back their newest units, whichever key used them, and no more than earlier refunds have left.
+        The same holds for each of `meters`, up to the units that the key used for them. In a statement's `lines`, the
+        refund comes off the key's environment as long as that has units left.
 
-        The request waits up to 1.5 seconds for checks that are recorded after their response. With a long
-        `usage.flush_interval` or `usage.report_interval`, make those checks `durable`. Credits spent in a window
-        that retention summarized before format 4 can't be refunded once a node rebuilds its tables: credit them
-        instead.
+        A refund changes no rate limit or count of checks, and repeats no notice. A refund of nothing appears as a
+        charge of 0.
+
+        The request waits up to 1.5 seconds for checks that are recorded after their response. If you have lengthened
+        `usage.flush_interval` or `usage.report_interval`, make those checks `durable`. Credits that were spent in a
+        window that retention summarized before format 4 can't be refunded once a node rebuilds its tables: credit
+        them instead.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -3119,11 +3168,15 @@ paths:
       operationId: creditKey
       summary: Add credits to a quota
       description: |
-        Scope `keys:write`. Adds `units` to the remaining quota of a key or account without changing its limit.
-        Credits pay off a debt first, are used after the units of the window, and don't expire. 409 with the rule
-        `no_quota` if the key has no quota of its own, and `too_many_credits` beyond 10^15 credits in total.
-        A customer who has named quotas only on other meters gets `meter_without_quota`.
-        With negative `units`, the rule is `no_credits` if none are left.
+        Scope `keys:write`. Adds `units` to the remaining quota of a key or account, without changing its limit.
+        Credits pay off a debt first, are used after the units of the window, and don't expire.
+
+        The response is 409 with one of these rules if the credit is not possible:
+
+        - `no_quota`: the key has no quota of its own.
+        - `meter_without_quota`: the customer has named quotas only on other meters.
+        - `too_many_credits`: the total would exceed 10^15 credits.
+        - `no_credits`: `units` is negative, and no credits are left.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -3366,6 +3419,50 @@ paths:
           $ref: '#/components/responses/ProofExpired'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+  /v1/keys/{id}/checks:
+    parameters:
+      - $ref: '#/components/parameters/keyIdParam'
+    get:
+      tags: [Events]
+      operationId: listKeyChecks
+      summary: List the recent checks of a key
+      description: |
+        Scopes `events:read` and `keys:read`. Lists the key's checks, charges and refunds, newest first. With the ID
+        of an account or customer, it lists what listCustomerChecks does.
+
+        A check appears once it is recorded, normally within `usage.flush_interval`. Pages follow the order of
+        recording, and each is sorted by `time`, so checks that an edge has reported late are on an earlier page than
+        their time suggests. A page can be short or empty and still have a `nextCursor`. `detailsFrom` and `gaps`
+        say where checks are missing.
+      parameters:
+        - $ref: '#/components/parameters/limitParam'
+        - $ref: '#/components/parameters/cursorParam'
+        - $ref: '#/components/parameters/deniedChecksParam'
+        - $ref: '#/components/parameters/checksSinceParam'
+      responses:
+        '200':
+          description: One page of checks.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RecordedCheckPage'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
   /v1/keys/{id}/usage:
     parameters:
       - $ref: '#/components/parameters/keyIdParam'
@@ -3384,16 +3481,19 @@ paths:
       parameters:
         - name: since
           in: query
-          description: 'Default: 24 hours ago.'
+          description: |
+            The start of the period. Default: 24 hours ago.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: until
           in: query
-          description: Exclusive.
+          description: The end of the period, which is exclusive.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: bucket
           in: query
+          description: |
+            The length of each bucket: a minute, an hour or a day. Default: `1h`.
           schema:
             type: string
             enum: [1m, 1h, 1d]
@@ -3446,21 +3546,27 @@ paths:
       operationId: getWorkspaceUsage
       summary: Count the checks of all keys of a workspace, by result
       description: |
-        Scope `keys:read`. Like the usage of a key, added up. Reads the counts of each key: with a million keys
-        it takes some seconds. A request with `by` or `order` is answered like one to `usage:rank`.
+        Scope `keys:read`. Returns the usage of all keys of the workspace, added up in the same buckets as the usage
+        of one key.
+
+        The server reads the counts of each key, which takes some seconds for a million keys. A request with `by` or
+        `order` is answered like one to `usage:rank`.
       parameters:
         - name: since
           in: query
-          description: 'Default: 24 hours ago.'
+          description: |
+            The start of the period. Default: 24 hours ago.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: until
           in: query
-          description: Exclusive.
+          description: The end of the period, which is exclusive.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: bucket
           in: query
+          description: |
+            The length of each bucket: a minute, an hour or a day. Default: `1h`.
           schema:
             type: string
             enum: [1m, 1h, 1d]
@@ -3514,12 +3620,15 @@ paths:
       parameters:
         - name: since
           in: query
-          description: Seven days before the end by default.
+          description: |
+            The start of the period. Default: seven days before its end.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: until
           in: query
-          description: A date is included, and a time is not. The end of today by default.
+          description: |
+            The end of the period. A date includes that whole day, while a time is exclusive. Default: the end of
+            today.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: bucket
@@ -3546,7 +3655,8 @@ paths:
             enum: [key, owner, account]
         - name: order
           in: query
-          description: A minus puts the most first. `-allowed` by default.
+          description: |
+            The sum to sort by. A leading minus puts the highest first. Default: `-allowed`.
           schema:
             type: string
             pattern: '^-?(allowed|denied|cost)$'
@@ -3617,11 +3727,11 @@ paths:
       operationId: listStatements
       summary: Get the statements of all customers
       description: |
-        Scope `keys:read`. One statement for each customer who has the `period`, which is `last` by default. The list
-        has no pages. The answer is 503 while the node is still adding up usage after a start.
+        Scope `keys:read`. Returns one statement for each customer who has the requested `period`, which is `last` by
+        default. For a billing job, use `endedAfter` instead, which gives you each final statement exactly once.
 
-        The request waits up to 5 seconds for a statement that is due. A gap that is declared late is on the next
-        statement.
+        The list has no pages. The request waits up to 5 seconds for a statement that is due, and gets 503 while the
+        node is still adding up usage after a start. A gap that is declared late appears on the next statement.
       parameters:
         - name: endedAfter
           in: query
@@ -3671,7 +3781,9 @@ paths:
       tags: [Customers]
       operationId: listCustomerStatements
       summary: Get a customer's statements
-      description: Scope `keys:read`. All of them, newest first and without pages, or only that of `period`.
+      description: |
+        Scope `keys:read`. Returns all of the customer's statements, newest first and without pages. With `period`, it
+        returns only that one.
       parameters:
         - name: period
           in: query
@@ -3736,12 +3848,15 @@ paths:
       parameters:
         - name: since
           in: query
-          description: Seven days before the end by default.
+          description: |
+            The start of the period. Default: seven days before its end.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: until
           in: query
-          description: A date is included, and a time is not. The end of today by default.
+          description: |
+            The end of the period. A date includes that whole day, while a time is exclusive. Default: the end of
+            today.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: by
@@ -3820,7 +3935,7 @@ paths:
     get:
       tags: [Events]
       operationId: listRefusalCauses
-      summary: Find out why and since when a customer's checks are refused
+      summary: Find out why and since when a customer's checks are denied
       description: |
         Scope `keys:read`. Name exactly one of `account`, `owner` and `key`. Keys count for the account and owner
         that they have now. An unknown subject has no refusals.
@@ -3908,17 +4023,19 @@ paths:
             minimum: 1
         - name: scopes
           in: query
-          description: Comma-separated; all of them are required.
+          description: The scopes that the check requires, separated by commas. The key must have all of them.
           schema:
             $ref: '#/components/schemas/ScopeList'
         - $ref: '#/components/parameters/resourceParam'
         - name: environment
           in: query
+          description: The environment that the check requires.
           schema:
             type: string
             minLength: 1
         - name: workspace
           in: query
+          description: The workspace that the check requires.
           schema:
             type: string
             minLength: 1
@@ -4019,6 +4136,7 @@ paths:
             $ref: '#/components/schemas/KeyId'
         - name: workspace
           in: query
+          description: Only events of this workspace.
           schema:
             type: string
             minLength: 1
@@ -4041,11 +4159,12 @@ paths:
             type: boolean
         - name: since
           in: query
+          description: Only events at or after this time.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: until
           in: query
-          description: Exclusive.
+          description: Only events before this time.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: follow
@@ -4170,13 +4289,15 @@ paths:
       operationId: createWebhook
       summary: Create a webhook
       description: |
-        Scopes `workspaces:write` and `events:read`. It gets the notices of all later events. Only this response
-        has its `secret`; a repeat with the same `Idempotency-Key` has it too.
+        Scopes `workspaces:write` and `events:read`. The server sends the notices of all later events to `url`. Store
+        the `secret`, with which you verify their signatures: only this response has it, and a repeat with the same
+        `Idempotency-Key`.
 
-        The address is checked before each attempt, not here: a webhook with a private address is created, and
-        its deliveries fail with `address_not_allowed`. The response is 409 `too_many_webhooks` if there are 50
-        (or 10 in a bound caller's workspace),
-        and 409 `upgrade_unfinished` while a node of the cluster runs a version without this feature.
+        The address is checked before each delivery, and not by this request. So a webhook with a private address is
+        created, but its deliveries fail with `address_not_allowed`.
+
+        The response is 409 `too_many_webhooks` if 50 webhooks exist, or 10 in the workspace of a caller that is bound
+        to one. It is 409 `upgrade_unfinished` while a node of the cluster runs a version without webhooks.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -5026,13 +5147,15 @@ paths:
                   maxLength: 200
                 link:
                   type: [boolean, 'null']
+                  description: If true, the response is a link for signing in once, instead of a session.
                   default: false
                 bearer:
                   type: [boolean, 'null']
                   description: Returns the session's token as `token`, and sets no cookie. Not with `link`.
                   default: false
                 expiresIn:
-                  description: From one minute to 12 hours; 8 hours by default.
+                  description: |
+                    How long the session lasts, from one minute to 12 hours. Default: 8 hours.
                   oneOf:
                     - $ref: '#/components/schemas/Duration'
                     - type: 'null'
@@ -5045,7 +5168,7 @@ paths:
             X-Ledger-Seq:
               $ref: '#/components/headers/LedgerSeq'
             Set-Cookie:
-              description: Only for a session.
+              description: The cookie with the session's token. It is not set for a link, or with `bearer`.
               schema:
                 type: string
             Cache-Control:
@@ -5339,6 +5462,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
   /v1/session:
     get:
+      description: Returns the session that the request's cookie or token belongs to.
       tags: [Console]
       operationId: getSession
       summary: Get the session of the web console
@@ -5369,6 +5493,7 @@ paths:
         '503':
           $ref: '#/components/responses/Unavailable'
     delete:
+      description: Ends the session that the request's cookie or token belongs to.
       tags: [Console]
       operationId: endSession
       summary: Sign out of the web console
@@ -5500,6 +5625,7 @@ paths:
         - name: id
           in: path
           required: true
+          description: The ID of the node to remove.
           schema:
             $ref: '#/components/schemas/NodeId'
       requestBody:
@@ -6428,6 +6554,8 @@ paths:
                 properties:
                   result:
                     type: string
+                    description: |
+                      For an earlier run: `recorded`, or `unknown_run` if a `UsageGap` replaces its reports.
                     enum: [recorded, unknown_run]
             text/plain:
               schema:
@@ -6787,6 +6915,7 @@ paths:
         - $ref: '#/components/parameters/cursorParam'
         - name: format
           in: query
+          description: With `list`, the response is the text that `keyledger restore --erasures` reads.
           schema:
             type: string
             enum: [list]
@@ -6825,6 +6954,7 @@ paths:
         - name: seq
           in: path
           required: true
+          description: The erasure's `seq`, which is the number of its event.
           schema:
             $ref: '#/components/schemas/Seq'
       responses:
@@ -7020,6 +7150,13 @@ paths:
           description: If true, only access by a wildcard or by an empty list of scopes; can't be combined with `scope`.
           schema:
             type: boolean
+        - name: includePending
+          in: query
+          description: |
+            If true, also returns the keys that will have access once their `notBefore` arrives. Can't be
+            combined with `since` or `until`.
+          schema:
+            type: boolean
         - name: scope
           in: query
           description: 'Default: one item for each scope that a key has.'
@@ -7055,33 +7192,42 @@ paths:
       operationId: verify
       summary: Check a token
       description: |
-        Always returns 200 for a valid request. The caller needs a key of `system` with `keys:check` or `keys:verify`,
-        or must be trusted: on the unix socket, with a client certificate, or from an address in
-        `trusted_networks` without `Forwarded` or `X-Forwarded-For`. A denied check consumes nothing. A check
-        that consumes quota units is recorded in the ledger before the response, as is any check with `durable`.
-        All others, and those paid from a lease of the quota, are recorded within the flush interval.
+        Tells you whether a token is valid for a request, and counts the check toward the key's limits. The status is
+        200 even if the token is denied, so serve the request only if `valid` is true. A denied check consumes
+        nothing.
 
-        With an `Idempotency-Key`, a repeated check consumes its `cost` only once; for a quota with `lease`,
-        this also needs `durable`. The key is evaluated again in its current state, and its rate limit counts
-        only the first request.
+        The caller needs a key of `system` with `keys:check` or `keys:verify`, unless it is trusted. A caller is
+        trusted on the unix socket, with a client certificate, or from an address in `trusted_networks` if it sends
+        neither `Forwarded` nor `X-Forwarded-For`.
 
-        With `"answer": true`, the response also has the status, headers and body to send to the client, so
-        middleware needs only this one call. The response is then 404 if `workspace` does not exist.
+        With `"answer": true`, the response also has the status, headers and body to send to the client, so middleware
+        needs only this one call. The response is then 404 if `workspace` does not exist.
+
+        A check that consumes units of an exact quota is recorded in the ledger before the response, and so is any
+        check with `durable`. All others, including those that a quota lease or an overdraft pays for, are recorded
+        within the flush interval.
+
+        With an `Idempotency-Key`, a repeated check consumes its `cost` only once. For a quota with `lease` or
+        `overdraft`, this also needs `durable`. The repeat tests the key again in its current state, but only the
+        first request counts toward its rate limit.
       parameters:
         - name: Idempotency-Key
           in: header
-          description: As in other operations; used only if the check is recorded in the ledger before the response.
+          description: |
+            Makes a retry consume its `cost` only once. It has an effect only if the check is recorded in the ledger
+            before the response.
           schema:
             type: string
           example: order-42
         - name: X-Keyledger-Paid
           in: header
           description: |
-            For a further check of a request that has passed one: the `keyId` of that check, a space, and the units
-            that the request has paid. If the token belongs to that key, everything is tested as usual, but the
-            check takes no rate limit, and spends only what its `cost` exceeds those units. If the earlier verdict
-            has `meters`, append a space and `NAME=UNITS` once for each: the check then counts only the rest on those
-            meters, toward named rate limits too. Older servers ignore this header.
+            Send this if one request is checked twice, so that it is billed once. The value is the `keyId` of the
+            first check, a space, and the units that the request has paid. If the token belongs to that key, the
+            second check tests everything as usual, but doesn't count toward the rate limit, and spends only the
+            amount by which its `cost` exceeds those units. If the first result has `meters`, append a space and
+            `NAME=UNITS` for each: the check then counts only the rest on those meters, also toward named rate limits.
+            Older servers ignore this header.
           schema:
             type: string
             pattern: '^key_[0-7][0-9A-HJKMNP-TV-Z]{25} ([0-9]{1,9}|1000000000)( [A-Za-z][A-Za-z0-9_.-]{0,39}=([0-9]{1,9}|1000000000)){0,32}$'
@@ -7118,7 +7264,9 @@ paths:
             Idempotent-Replayed:
               $ref: '#/components/headers/IdempotentReplayed'
             X-Keyledger-Batch:
-              description: This node serves `/v1/verify:batch`, with at most so many checks in a request.
+              description: |
+                The largest number of checks that this node accepts in a request to `/v1/verify:batch`. Older nodes
+                lack that route and this header.
               schema:
                 type: integer
           content:
@@ -7204,6 +7352,7 @@ paths:
                 properties:
                   results:
                     type: array
+                    description: One result for each check, in the order of the request.
                     items:
                       $ref: '#/components/schemas/VerifyBatchResult'
             application/x-ndjson:
@@ -7364,11 +7513,14 @@ paths:
       - name: kind
         in: path
         required: true
+        description: The type of the object that the request is for, such as `agent`.
         schema:
           $ref: '#/components/schemas/Name'
       - name: id
         in: path
         required: true
+        description: |
+          Your own ID of that object. A key that is bound to another resource is denied with `wrong_resource`.
         schema:
           type: string
           minLength: 1
@@ -7441,6 +7593,7 @@ paths:
       - name: code
         in: path
         required: true
+        description: The code of the denial, as in the header `X-Keyledger-Code`.
         schema:
           $ref: '#/components/schemas/DenialCode'
     get:
@@ -7517,7 +7670,8 @@ paths:
       operationId: getMe
       summary: Get the caller's own key
       description: |
-        For every valid key of any workspace. Counts as a check, but consumes no quota. A key with
+        Returns the key whose token the request carries, so that a client can look up its own scopes and limits. It
+        works for every valid key of any workspace, and counts as a check, but consumes no quota. A key with
         `allowedOrigins` needs a matching `Origin` or `Referer`.
       responses:
         '200':
@@ -8115,7 +8269,7 @@ paths:
             $ref: '#/components/schemas/Seq'
       responses:
         '200':
-          description: The inclusion proof.
+          description: The consistency proof.
           headers:
             X-Request-Id:
               $ref: '#/components/headers/RequestId'
@@ -8140,6 +8294,7 @@ paths:
       - name: seq
         in: path
         required: true
+        description: The number of the event.
         schema:
           $ref: '#/components/schemas/Seq'
     get:
@@ -8236,6 +8391,7 @@ paths:
       - name: seq
         in: path
         required: true
+        description: The number of the event.
         schema:
           $ref: '#/components/schemas/Seq'
     get:
@@ -8749,16 +8905,17 @@ components:
     bearer:
       type: http
       scheme: bearer
-      description: '`Authorization: Bearer TOKEN`.'
+      description: |
+        The token of an administrator key or session, as `Authorization: Bearer TOKEN`.
     basic:
       type: http
       scheme: basic
-      description: The token as the password or the user name.
+      description: HTTP Basic authentication, with the token as the password or as the user name.
     apiKey:
       type: apiKey
       in: header
       name: X-Api-Key
-      description: The same token, in its own header.
+      description: The same token as for `bearer`, in the header `X-Api-Key`.
     caller:
       type: apiKey
       in: header
@@ -8825,7 +8982,7 @@ components:
     listIdsParam:
       name: ids
       in: query
-      description: Only these, comma-separated.
+      description: Only those with these IDs, separated by commas.
       style: form
       explode: false
       schema:
@@ -8852,6 +9009,7 @@ components:
       name: workspace
       in: path
       required: true
+      description: The slug of the workspace, such as `acme`.
       schema:
         $ref: '#/components/schemas/Slug'
     ownerParam:
@@ -8871,12 +9029,14 @@ components:
       name: slug
       in: path
       required: true
+      description: The slug of the plan, such as `pro`.
       schema:
         $ref: '#/components/schemas/Slug'
     keyIdParam:
       name: id
       in: path
       required: true
+      description: The ID of the key, which begins with `key_`. This is not its token.
       schema:
         $ref: '#/components/schemas/KeyId'
     edgeGroupIdParam:
@@ -8897,12 +9057,14 @@ components:
       name: id
       in: path
       required: true
+      description: The ID of the review.
       schema:
         $ref: '#/components/schemas/ReviewId'
     webhookIdParam:
       name: id
       in: path
       required: true
+      description: The ID of the webhook.
       schema:
         $ref: '#/components/schemas/WebhookId'
     messageIdParam:
@@ -8933,7 +9095,8 @@ components:
       name: scopes
       in: path
       required: true
-      description: Comma-separated; all of them are required. `-` for none.
+      description: |
+        The scopes that the request needs, separated by commas, or `-` for none. The key must have all of them.
       schema:
         type: string
       example: leads:read,leads:write
@@ -8946,16 +9109,29 @@ components:
         minimum: 1
         maximum: 1000
         default: 100
+    deniedChecksParam:
+      name: denied
+      in: query
+      description: List only denied checks.
+      schema:
+        type: boolean
+        default: false
+    checksSinceParam:
+      name: since
+      in: query
+      description: List only what happened at this time or later.
+      schema:
+        $ref: '#/components/schemas/TimeParameter'
     cursorParam:
       name: cursor
       in: query
-      description: '`nextCursor` of the previous page; empty or omitted for the first page.'
+      description: The `nextCursor` of the previous page. Omit it, or leave it empty, for the first page.
       schema:
         type: string
     resourceParam:
       name: resource
       in: query
-      description: As `kind/id`.
+      description: The object that the access is for, as `kind/id`, such as `agent/42`.
       schema:
         type: string
         pattern: ^[A-Za-z0-9._-]{1,64}/.+$
@@ -8964,10 +9140,10 @@ components:
       name: asOf
       in: query
       description: |
-        Return the state as of this event or time, inclusive: a seq, or the last event at or before a time (RFC
-        3339; a date means its start; `24h` and `-24h` mean 24 hours ago). A seq that does not exist yet means
-        the newest event. A time in the future shows the state if nothing changes until then.
-        `1042@2027-01-01T00:00:00Z` is the state after event 1042, evaluated at that time; use it to get the
+        Return the state as it was after an event, or at a time. Give the event's `seq`, a time (RFC 3339), a date
+        (which means its start), or a distance: `24h` and `-24h` both mean 24 hours ago. A `seq` that does not exist
+        yet means the newest event. A time in the future shows the state if nothing changes until then.
+        `1042@2027-01-01T00:00:00Z` is the state after event 1042, evaluated at that time; use this form to get the
         same state on all pages.
       schema:
         type: string
@@ -8986,8 +9162,9 @@ components:
       name: Idempotency-Key
       in: header
       description: |
-        1 to 255 visible ASCII characters, or a string in double quotes (RFC 8941) of 1 to 255 characters, which
-        is the same key as its content.
+        A value that you choose for this change, such as a UUID. If you repeat the request with it within 24 hours,
+        the change is made only once. It has 1 to 255 visible ASCII characters. A string of 1 to 255 characters in
+        double quotes (RFC 8941) is the same key as its content.
       schema:
         type: string
         minLength: 1
@@ -9006,15 +9183,18 @@ components:
       name: If-Match
       in: header
       description: |
-        Revision to change, in quotes, as returned in `ETag`. If there are several, separated by commas, any of
-        them matches. `*` matches every revision, like omitting the header. Weak tags never match.
+        Make the change only if the record still has this revision, in quotes, as `ETag` returns it. Otherwise the
+        response is 412. If you list several, separated by commas, any of them matches. `*` matches every revision,
+        like omitting the header. Weak tags never match.
       schema:
         type: string
       example: '"7"'
 
   headers:
     RequestId:
-      description: '`X-Request-Id` of the request, the trace ID of a change, or a new one.'
+      description: |
+        The ID of the request, as in the server's log. It is the request's own `X-Request-Id`, the trace ID of a
+        change, or a new one.
       required: true
       schema:
         type: string
@@ -9058,8 +9238,9 @@ components:
         $ref: '#/components/schemas/Seq'
     Stale:
       description: |
-        Changes that other nodes confirmed in the last so many milliseconds may be missing; `unknown` if the
-        node has had no contact with the cluster since it started.
+        Present if the node may lack recent changes. It is the number of milliseconds in which other nodes may have
+        confirmed changes that this one lacks, or `unknown` if it has had no contact with the cluster since it
+        started.
       schema:
         type: string
         pattern: '^([0-9]+|unknown)$'
@@ -9081,6 +9262,7 @@ components:
       schema:
         type: string
     KeyIdHeader:
+      description: The ID of the key that the token belongs to.
       schema:
         $ref: '#/components/schemas/KeyId'
     KeyScopes:
@@ -9088,11 +9270,13 @@ components:
       schema:
         type: string
     DenialSeq:
-      description: Omitted by `/v1/ext-authz` if the workspace's error body has no `{code}`.
+      description: |
+        The newest event that the denial is guaranteed to reflect. `/v1/ext-authz` omits it if the workspace's error
+        body has no `{code}`.
       schema:
         $ref: '#/components/schemas/Seq'
     DenialCodeHeader:
-      description: Omitted by `/v1/ext-authz` if the workspace's error body has no `{code}`.
+      description: Why the check was denied. `/v1/ext-authz` omits it if the workspace's error body has no `{code}`.
       schema:
         $ref: '#/components/schemas/DenialCode'
     RateLimitLimit:
@@ -9102,7 +9286,9 @@ components:
       schema:
         type: integer
     RateLimitRemaining:
-      description: For an allowed check, of the key's or its customer's rate limit, whichever has fewer checks left.
+      description: |
+        What is left of the limit in `X-RateLimit-Limit`. For an allowed check, that is the rate limit of the key or
+        of its customer, whichever has fewer checks left.
       schema:
         type: integer
     RateLimitReset:
@@ -9395,16 +9581,23 @@ components:
           $ref: '#/components/headers/KeyIdHeader'
         X-Key-Owner:
           $ref: '#/components/headers/EncodedText'
+          description: The key's owner, as percent-encoded UTF-8. Empty if it has none.
         X-Key-Environment:
           $ref: '#/components/headers/EncodedText'
+          description: The key's environment, such as `live`.
         X-Key-Scopes:
           $ref: '#/components/headers/KeyScopes'
         X-Key-Name:
           $ref: '#/components/headers/EncodedText'
+          description: The key's name, as percent-encoded UTF-8. Empty if it has none.
         X-Key-Plan:
           $ref: '#/components/headers/EncodedText'
+          description: |
+            The slug of the plan of the key's customer, or else of its account or of the key itself. Empty without a
+            plan.
         X-Key-Workspace:
           $ref: '#/components/headers/EncodedText'
+          description: The slug of the key's workspace.
         X-RateLimit-Limit:
           $ref: '#/components/headers/RateLimitLimit'
         X-RateLimit-Remaining:
@@ -9556,18 +9749,21 @@ components:
       type: integer
       format: int64
       minimum: 0
-      description: Number of an event in the ledger.
+      description: The number of an event in the ledger. Later events have higher numbers.
     Time:
       type: string
       format: date-time
-      description: RFC 3339. Responses use UTC with milliseconds.
+      description: A time in the format of RFC 3339. Responses use UTC with milliseconds.
       examples: ['2026-11-21T20:53:04.123Z']
     TimeOrNull:
       type: [string, 'null']
+      description: A time in the format of RFC 3339, or null. Responses use UTC with milliseconds.
       format: date-time
     TimeToSet:
       type: [string, 'null']
-      description: 'RFC 3339, a date (its start in UTC), or a relative time: `30d` and `+30d` are 30 days from now.'
+      description: |
+        A time in the format of RFC 3339, a date (which means its start in UTC), or a relative time: `30d` and `+30d`
+        are 30 days from now.
       examples: ['2030-01-01T00:00:00Z', '2030-01-01', 30d]
     TimeParameter:
       type: string
@@ -9578,7 +9774,9 @@ components:
       examples: [-24h, 24h, '2026-12-22']
     BackupBase:
       type: object
-      description: Other members are ignored, and so is a body of another kind.
+      description: |
+        What the caller already has, for an incremental backup. Other fields are ignored, and so is a body of another
+        kind.
       properties:
         have:
           type: [array, 'null']
@@ -9594,11 +9792,13 @@ components:
           properties:
             events:
               type: integer
+              description: The number of events in the previous backup.
               format: int64
               minimum: 0
               maximum: 9007199254740991
             root:
               type: string
+              description: The `X-Backup-Root` of the previous backup, in hexadecimal.
               pattern: ^[0-9a-fA-F]{64}$
     BackupFile:
       type: object
@@ -9607,21 +9807,25 @@ components:
       properties:
         name:
           type: string
+          description: The file's name in the earlier backup.
           minLength: 1
           maxLength: 100
           examples: [ledger/000031.sst]
         bytes:
           type: integer
+          description: The file's size in bytes.
           format: int64
           minimum: 0
           maximum: 8589934591
         crc32c:
           type: integer
+          description: The CRC-32C of the file's content, by which the server recognizes it.
           format: int64
           minimum: 0
           maximum: 4294967295
         sha256:
           type: string
+          description: The SHA-256 of the file's content in hexadecimal, for the new backup's manifest.
           pattern: ^[0-9a-fA-F]{64}$
     BackupConfirmation:
       type: object
@@ -9634,20 +9838,24 @@ components:
           examples: [5m]
     Duration:
       type: string
-      description: A whole number with ms, s, m, h or d.
+      description: |
+        A length of time: a whole number followed by `ms`, `s`, `m`, `h` or `d`, such as `15m`.
       pattern: ^[0-9]+(ms|s|m|h|d)$
       examples: [15m]
     Window:
       type: string
-      description: A whole number with s, m, h or d; from one second to 366 days.
+      description: |
+        The length of each window, from one second to 366 days: a whole number followed by `s`, `m`, `h` or `d`, such
+        as `1m`.
       pattern: ^[1-9][0-9]{0,7}[smhd]$
       examples: [1m, 30d]
     QuotaWindow:
       type: string
       description: |
-        A calendar `day`, `week`, `month` or `year` in the quota's time zone, or a fixed length aligned to
-        the Unix epoch: a whole number with s, m, h or d, from one second to 366 days. In a request,
-        `never` is the same as null: the quota never resets, even beside a plan. Responses show it as null.
+        How often a quota refills. `day`, `week`, `month` and `year` follow the calendar in the quota's time zone. A
+        fixed length, such as `1h` or `30d`, is aligned to the Unix epoch, and can be from one second to 366 days. In
+        a request, `never` is the same as null: the quota never resets, even if its plan has a window. Responses show
+        `never` as null.
       pattern: ^(day|week|month|year|never|[1-9][0-9]{0,7}[smhd])$
       examples: [month, 30d]
     Overdraft:
@@ -9656,10 +9864,10 @@ components:
       minimum: 0
       maximum: 1000000000
       description: |
-        Each node may allow this many units that the ledger doesn't know of yet, so checks don't wait for the
-        leader. The limit can be exceeded by one overdraft for each node, and `remaining` can lag by a report
-        interval. Default: 0, an exact quota. Not together with `lease`, and not for keys of `system`. It can't
-        be set until all nodes and edges support it (409 `upgrade_unfinished` or `edge_too_old`).
+        How many units each node may allow before it reports them, so that checks don't wait for the leader. In
+        return, the limit can be exceeded by one overdraft for each node, and `remaining` can lag by a report
+        interval. Default: 0, which keeps the quota exact. It can't be combined with `lease`, or used for keys of
+        `system`. It can't be set until all nodes and edges support it (409 `upgrade_unfinished` or `edge_too_old`).
     Anchor:
       type: [integer, string, 'null']
       description: |
@@ -9674,32 +9882,38 @@ components:
       examples: [17, sunday, '03-17']
     TimeZone:
       type: [string, 'null']
-      description: 'An IANA time zone; only for calendar windows. Default: `UTC`.'
+      description: |
+        The IANA time zone in which a calendar window starts, such as `Europe/Madrid`. Windows of a fixed length have
+        none. Default: `UTC`.
       maxLength: 64
       pattern: ^[A-Z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+){0,2}$
       examples: [Europe/Madrid]
     Slug:
       type: string
+      description: A short, permanent name for use in URLs, made of lowercase letters, digits and hyphens.
       pattern: ^[a-z0-9]([a-z0-9-]{0,62}[a-z0-9])?$
     Tag:
       type: string
+      description: A part of a token, made of up to 16 lowercase letters and digits.
       pattern: ^[a-z0-9]{1,16}$
     Name:
       type: string
+      description: An identifier of up to 64 letters, digits, dots, underscores and hyphens.
       pattern: ^[A-Za-z0-9._-]{1,64}$
     KeyId:
       type: string
       description: |
-        `key_` and a UUIDv7 as 26 characters of Crockford's Base32.
+        The ID of a key, account, customer, person or workload: `key_` and a UUIDv7 as 26 characters of Crockford's
+        Base32.
       pattern: ^key_[0-7][0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{25}$
       examples: [key_01ARZ3NDEKTSV4RRFFQ69G5FAV]
     Digest:
       type: string
-      description: SHA-256 of the whole token.
+      description: The SHA-256 of the whole token, as `sha256:` and 64 hexadecimal digits.
       pattern: ^sha256:[0-9A-Fa-f]{64}$
     Scope:
       type: string
-      description: '`resource:action`; the only wildcards are `resource:*` and `*`.'
+      description: Something that a key may do, as `resource:action`. The only wildcards are `resource:*` and `*`.
       maxLength: 128
       pattern: ^(\*|[A-Za-z0-9._-]+:(\*|[A-Za-z0-9._-]+))$
       examples: ['leads:read']
@@ -9710,20 +9924,22 @@ components:
       examples: ['leads:read,leads:write']
     Scopes:
       type: array
+      description: A list of scopes, such as `["leads:read", "leads:write"]`.
       maxItems: 100
       items:
         $ref: '#/components/schemas/Scope'
     NextCursor:
       type: [string, 'null']
-      description: Pass it as `cursor` to get the next page; null on the last page.
+      description: Pass this as `cursor` to get the next page. It is null on the last page.
     Reason:
       type: [string, 'null']
-      description: Reason for the change, recorded in the event.
+      description: Why you make the change. It is recorded in the event, for whoever reads the history later.
       minLength: 1
       maxLength: 1000
     Force:
       type: [boolean, 'null']
-      description: 'Proceed even if no administrator key would remain. Default: false.'
+      description: |
+        Make the change even if no administrator key would remain. Default: false.
     Remarks:
       type: object
       properties:
@@ -9741,6 +9957,7 @@ components:
       properties:
         limit:
           type: integer
+          description: The number of checks that are allowed in each window.
           minimum: 1
           maximum: 1000000000
         window:
@@ -9771,11 +9988,14 @@ components:
       properties:
         limit:
           type: integer
+          description: The number of units that can be used in each window, or in all if the quota never resets.
           format: int64
           minimum: 0
           maximum: 1000000000000000
         window:
-          description: Null if the quota never resets.
+          description: |
+            How often the quota refills: `day`, `week`, `month`, `year`, or a fixed length such as `1h`. With `never`
+            or null, it never resets. If you omit it, the quota takes the plan's window, or else never resets.
           oneOf:
             - $ref: '#/components/schemas/QuotaWindow'
             - type: 'null'
@@ -9800,27 +10020,34 @@ components:
             support it (409 `upgrade_unfinished`).
     QuotaState:
       type: object
+      description: A quota, and what is left of it.
       required: [limit, window, remaining, resetsAt]
       properties:
         limit:
           type: integer
+          description: The number of units that can be used in each window, or in all if the quota never resets.
           format: int64
         window:
+          description: |
+            How often the quota refills: `day`, `week`, `month`, `year`, or a fixed length such as `1h`. Null if it
+            never resets.
           oneOf:
             - $ref: '#/components/schemas/QuotaWindow'
             - type: 'null'
         timeZone:
           type: string
-          description: Only for calendar windows.
+          description: The IANA time zone in which the window starts. Only calendar windows have one.
         anchor:
           $ref: '#/components/schemas/Anchor'
           x-omitempty: true
         remaining:
           type: integer
           format: int64
-          description: What is left of the limit, plus credits. Negative if a charge took more than that.
+          description: |
+            The units that are left of the limit, plus credits. It is negative if a charge took more than that.
         resetsAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the current window ends and the quota refills. Null if it never resets.
         credits:
           type: integer
           format: int64
@@ -9828,28 +10055,33 @@ components:
         overdraft:
           type: integer
           format: int64
-          description: Omitted if 0.
+          description: How many units each node may allow before it reports them. Omitted if 0.
         lease:
           type: boolean
-          description: Omitted if not set.
+          description: True if nodes reserve units of the quota in advance. Omitted otherwise.
     MeterName:
       type: string
+      description: The name of a meter, such as `emails`.
       pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
       examples: [emails]
     Meter:
       type: object
+      description: One thing that you count separately, such as emails.
       additionalProperties: false
       properties:
         scopes:
           description: |
-            A check that asks for one of these counts its `cost` on the meter, unless its `meters` name the meter.
+            A check that requires one of these scopes counts its `cost` on this meter, unless its `meters` give
+            another amount. This is how checks from a gateway reach a meter.
           oneOf:
             - $ref: '#/components/schemas/Scopes'
             - type: 'null'
           x-omitempty: true
     MeterUnits:
       type: [object, 'null']
-      description: Units by meter. The built-in meters `checks` and `cost` can't be named.
+      description: |
+        The number of units for each meter, such as `{"emails": 3}`. The built-in meters `checks` and `cost` can't be
+        named.
       maxProperties: 8
       propertyNames:
         pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
@@ -9861,15 +10093,18 @@ components:
     Overage:
       type: [integer, string, 'null']
       description: |
-        The units that checks may use in each window beyond the limit and the credits, or `unlimited`. Only for the
-        meter's quota with the longest window. Default: 0.
+        How many units checks may use in each window after the limit and the credits are spent, or `unlimited`.
+        Statements show these units separately, so that you can bill them. Of a meter's quotas, only the one with the
+        longest window can have it. Default: 0.
       minimum: 0
       maximum: 1000000000000000
       pattern: ^unlimited$
       examples: [200000, unlimited]
     OverageCaps:
       type: [object, 'null']
-      description: By meter, the customer's own cap. The overage in force is the lower of this and the quota's `overage`.
+      description: |
+        The customer's own cap on overage, for each meter. The overage in force is the lower of this cap and the
+        quota's `overage`.
       maxProperties: 128
       propertyNames:
         pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
@@ -9887,27 +10122,34 @@ components:
       properties:
         kind:
           type: string
+          description: |
+            A `rate` protects your service, and denies checks with `rate_limited`. A `quota` limits what you sell, and
+            denies them with `quota_exceeded`.
           enum: [rate, quota]
         meter:
-          description: A meter of the workspace, `checks` or `cost`.
+          description: |
+            The meter whose units are limited: one of the workspace's, `checks` or `cost`.
           $ref: '#/components/schemas/MeterName'
         limit:
-          description: For a rate, from 1 to 1,000,000,000.
+          description: The number of units that are allowed in each window. For a rate, it is from 1 to 1,000,000,000.
           type: integer
           format: int64
           minimum: 0
           maximum: 1000000000000000
         window:
-          description: A duration such as `1m`. A quota can also have `day`, `week`, `month`, `year` or `never`.
+          description: |
+            The length of each window, such as `1m`. A quota can also have `day`, `week`, `month`, `year` or `never`.
           type: string
           pattern: ^(day|week|month|year|never|[1-9][0-9]{0,7}[smhd])$
         per:
-          description: '`customer` (the default) counts all keys together, and `key` each one separately.'
+          description: |
+            Only for a rate. `customer` (the default) counts all of a customer's keys together, and `key` counts each
+            one separately.
           type: [string, 'null']
           pattern: ^(customer|key)$
           x-omitempty: true
         except:
-          description: Checks that count on one of these meters are exempt.
+          description: Only for a rate. Checks that count on one of these meters are exempt from it.
           type: [array, 'null']
           maxItems: 8
           items:
@@ -9931,30 +10173,40 @@ components:
       properties:
         kind:
           type: [string, 'null']
+          description: |
+            A `rate` protects your service, and denies checks with `rate_limited`. A `quota` limits what you sell, and
+            denies them with `quota_exceeded`.
           pattern: ^(rate|quota)$
           x-omitempty: true
         meter:
+          description: |
+            The meter whose units are limited: one of the workspace's, `checks` or `cost`.
           oneOf:
             - $ref: '#/components/schemas/MeterName'
             - type: 'null'
           x-omitempty: true
         limit:
           type: [integer, 'null']
+          description: The number of units that are allowed in each window. For a rate, it is from 1 to 1,000,000,000.
           format: int64
           minimum: 0
           maximum: 1000000000000000
           x-omitempty: true
         window:
           type: [string, 'null']
+          description: |
+            The length of each window, such as `1m`. A quota can also have `day`, `week`, `month`, `year` or `never`.
           pattern: ^(day|week|month|year|never|[1-9][0-9]{0,7}[smhd])$
           x-omitempty: true
         per:
-          description: '`customer` (the default) counts all keys together, and `key` each one separately.'
+          description: |
+            Only for a rate. `customer` (the default) counts all of a customer's keys together, and `key` counts each
+            one separately.
           type: [string, 'null']
           pattern: ^(customer|key)$
           x-omitempty: true
         except:
-          description: Checks that count on one of these meters are exempt.
+          description: Only for a rate. Checks that count on one of these meters are exempt from it.
           type: [array, 'null']
           maxItems: 8
           items:
@@ -10004,12 +10256,15 @@ components:
           format: int64
         credits:
           type: integer
+          description: The customer's unspent credits for this meter.
           format: int64
         overageUsed:
           type: integer
+          description: The units of overage that the customer has used in the current window.
           format: int64
         resetsAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the current window ends. Null if the limit never resets.
     NamedLimitInForce:
       description: Its `overage` is within the customer's cap. Only a quota shows its use.
       allOf:
@@ -10021,6 +10276,7 @@ components:
       properties:
         limit:
           type: integer
+          description: The number of units that are allowed in each window, without credits and overage.
           format: int64
         remaining:
           description: What is left of the limit, plus credits, without overage. Negative in a debt.
@@ -10028,8 +10284,9 @@ components:
           format: int64
         resetsAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the current window ends. Null if the limit never resets.
         credits:
-          description: Omitted if 0.
+          description: The customer's unspent credits for this meter. Omitted if 0.
           type: integer
           format: int64
         overage:
@@ -10038,6 +10295,7 @@ components:
           x-omitempty: true
         overageUsed:
           type: integer
+          description: The units of overage that the customer has used in the current window.
           format: int64
     NamedLimitStates:
       type: object
@@ -10047,20 +10305,26 @@ components:
     PlanScopes:
       type: [array, 'null']
       description: |
-        The most that keys under the plan can do, at each check. An empty list allows no scope, and null all. Omitted
-        if not set. Needs ledger format 6.
+        The only scopes that keys under the plan can use. It applies at each check, so a change of plan takes effect
+        without a change of the keys. An empty list allows no scope, and null allows all. Omitted if not set. Needs
+        ledger format 6.
       maxItems: 100
       items:
         $ref: '#/components/schemas/Scope'
     Resource:
       type: object
+      description: |
+        One object in your application, such as the agent with the ID 42. A key that is bound to it works for no
+        other.
       required: [kind, id]
       additionalProperties: false
       properties:
         kind:
           $ref: '#/components/schemas/Name'
+          description: The type of the object, such as `agent` or `project`.
         id:
           type: string
+          description: Your own ID of the object.
           minLength: 1
           maxLength: 200
     Environment:
@@ -10069,11 +10333,12 @@ components:
       properties:
         name:
           $ref: '#/components/schemas/Name'
+          description: The name by which keys and checks refer to the environment, such as `live` or `test`.
         tag:
-          description: Part of the tokens of this environment.
+          description: The second part of this environment's tokens, such as `live` in `hr_live_...`.
           $ref: '#/components/schemas/Tag'
         rateLimit:
-          description: Rate limit of keys without their own; null for no limit.
+          description: The rate limit of each key that has none of its own or from a plan. Null means no limit.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
@@ -10089,8 +10354,10 @@ components:
       properties:
         name:
           $ref: '#/components/schemas/Scope'
+          description: The scope, such as `leads:read`.
         description:
           type: [string, 'null']
+          description: What the scope allows, for the people who choose a key's scopes.
           maxLength: 500
     ErrorDialect:
       type: object
@@ -10107,9 +10374,10 @@ components:
           maxLength: 100
           pattern: ^[A-Za-z0-9.+-]+/([A-Za-z0-9.+-]+\+)?json(; ?charset=utf-8)?$
         body:
-          description: Any JSON.
+          description: The template of the response body. It can be any JSON, with placeholders in its strings.
         messages:
           $ref: '#/components/schemas/DialectTexts'
+          description: The texts that replace `{message}`, by denial code (`revoked`) or status (`401`).
         names:
           $ref: '#/components/schemas/DialectNames'
     DialectTexts:
@@ -10139,12 +10407,18 @@ components:
         maxLength: 500
     EmptyScopes:
       type: string
+      description: What a key without scopes may do. With `none` it has no scope, and with `all` it has every scope.
       enum: [none, all]
     OnStale:
       type: string
+      description: |
+        Whether a node that may lack a revocation refuses checks (`deny`), or answers them from what it knows
+        (`serve`).
       enum: [deny, serve]
     Locale:
       type: string
+      description: |
+        A language: English (`en`) or Spanish (`es`).
       enum: [en, es]
     WorkspaceDocument:
       type: object
@@ -10152,15 +10426,18 @@ components:
       properties:
         slug:
           $ref: '#/components/schemas/Slug'
+          description: The workspace's name in URLs and checks, such as `acme`. It can't be changed.
         name:
           type: string
+          description: The name that people see.
           minLength: 1
           maxLength: 200
         prefix:
-          description: Prefix of all tokens.
+          description: The first part of the workspace's tokens, such as `hr` in `hr_live_...`.
           $ref: '#/components/schemas/Tag'
         environments:
           type: array
+          description: The environments, such as `live` and `test`. Each key belongs to one of them.
           minItems: 1
           maxItems: 32
           items:
@@ -10176,51 +10453,59 @@ components:
           items:
             $ref: '#/components/schemas/ScopeEntry'
         emptyScopes:
-          description: 'What an empty scope list grants. Default: `none`.'
+          description: |
+            What a key with an empty list of scopes may do: nothing that needs a scope (`none`, the default), or
+            everything (`all`).
           oneOf:
             - $ref: '#/components/schemas/EmptyScopes'
             - type: 'null'
         onStale:
-          description: 'What a node does with checks if it may not have the newest state. Default: `deny`.'
+          description: |
+            What a node does with checks while it may lack a revocation: refuse them with 503 (`deny`, the default),
+            or answer from what it knows (`serve`).
           oneOf:
             - $ref: '#/components/schemas/OnStale'
             - type: 'null'
         locale:
-          description: 'Language of denials without their own text. Default: `en`.'
+          description: |
+            The language of denials for which `errors` has no text. Default: `en`.
           oneOf:
             - $ref: '#/components/schemas/Locale'
             - type: 'null'
         errors:
-          description: Null for RFC 9457.
+          description: |
+            The format of the denials that your clients get. With null, they get problem documents (RFC 9457).
           oneOf:
             - $ref: '#/components/schemas/ErrorDialect'
             - type: 'null'
         portal:
           description: |
-            The customer portal. It can't be set until all nodes of the cluster support it (409
+            The settings of the customer portal. They can't be set until all nodes of the cluster support them (409
             `upgrade_unfinished`).
           oneOf:
             - $ref: '#/components/schemas/PortalSettings'
             - type: 'null'
         maxKeyLifetime:
           description: |
-            How long a key can be valid after its newest token was created, from `1s` to `3650d`. When a key is
-            created, imported or updated, a later `expiresAt` is rejected with 400, and a missing or null one is
-            set to the latest time; removing an expiry is rejected if that time has passed. Rotation moves an
-            expiry that was at the latest time to the new latest time. Existing keys keep their expiry, or their
-            lack of one, until it is changed. Not for `system`. Omitted if not set.
+            How long a key can be valid after its newest token was created, from `1s` to `3650d`. Omitted if not set.
+            The workspace `system` can't have it.
 
-            Rotation doesn't extend the old token. A `PATCH` that repeats a key's expiry changes nothing, but
-            `keys:update` always applies the maximum.
+            When you create, import or update a key, a later `expiresAt` is rejected with 400, and a missing or null
+            one becomes the latest time allowed. Removing an expiry is rejected if that time has passed. If a key
+            expires at the latest time allowed, a rotation moves its expiry forward, but doesn't extend the old token.
+
+            Existing keys keep their expiry, or their lack of one, until you change it. A `PATCH` that repeats a key's
+            expiry changes nothing, but `keys:update` always applies the maximum.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
           x-omitempty: true
         resourceScopes:
           description: |
-            By kind of resource, the most that a key or derived token can do while it is bound to one. It applies
-            at each check, also to older keys, wildcards and empty lists. Other kinds have no limit. The scopes
-            must be in the catalogue. Omitted if not set. Needs ledger format 5.
+            For each kind of resource, the only scopes that a key or derived token has while it is bound to a resource
+            of that kind. This applies at each check, so it also narrows older keys, wildcards and empty lists. Kinds
+            that you don't list have no such limit. The scopes must be among the workspace's `scopes`. Omitted if not
+            set. Needs ledger format 5.
           type: [object, 'null']
           maxProperties: 32
           propertyNames:
@@ -10240,14 +10525,14 @@ components:
             - type: 'null'
         defaultPlan:
           description: |
-            A new owner becomes a customer on this plan with their first key. The plan must exist. Omitted if
-            not set. Needs ledger format 5.
+            The slug of an existing plan. When a new owner gets their first key, they become a customer on this plan.
+            Omitted if not set. Needs ledger format 5.
           type: [string, 'null']
           x-omitempty: true
         requireCustomer:
           description: |
-            Refuses a new key, or a new owner of a key, unless the key then belongs to a customer. Omitted if
-            false. Needs ledger format 5.
+            If true, creating a key or changing its owner is refused unless the key then belongs to a customer. This
+            keeps a mistyped owner from getting a key without a plan. Omitted if false. Needs ledger format 5.
           type: [boolean, 'null']
           x-omitempty: true
         suspendUnusedAfter:
@@ -10276,8 +10561,9 @@ components:
           x-omitempty: true
         meters:
           description: |
-            What checks and charges count apart, by name. `checks` and `cost` are built in. A meter that a plan or
-            customer uses can't be removed. Not for `system`. Omitted if empty. Needs ledger format 6.
+            The things that checks and charges count separately, by name, such as `{"emails": {}}`. `checks` and
+            `cost` are built in. A meter that a plan or customer uses can't be removed. Not for `system`. Omitted if
+            empty. Needs ledger format 6.
           type: [object, 'null']
           maxProperties: 128
           propertyNames:
@@ -10372,16 +10658,20 @@ components:
           description: A PNG, JPEG, WebP or SVG file of up to 12,000 bytes, as `data:image/png;base64,...`.
         darkLogo:
           type: [string, 'null']
-          description: The same for the dark scheme. Without it, `logo` is shown there on a white ground.
+          description: |
+            A logo for the dark color scheme, in the same form as `logo`. Without it, `logo` is shown there on a white
+            background.
     PortalTexts:
       type: object
       additionalProperties: false
       properties:
         en:
+          description: The English texts, by the name of the text that each replaces.
           oneOf:
             - $ref: '#/components/schemas/PortalTextsOfLanguage'
             - type: 'null'
         es:
+          description: The Spanish texts, by the name of the text that each replaces.
           oneOf:
             - $ref: '#/components/schemas/PortalTextsOfLanguage'
             - type: 'null'
@@ -10406,14 +10696,16 @@ components:
           properties:
             revision:
               type: integer
-              description: Number of changes to the workspace.
+              description: The number of changes to the workspace. Send it in `If-Match` to change only this version.
             seq:
-              description: Its newest event.
+              description: The event that last changed the workspace.
               $ref: '#/components/schemas/Seq'
             createdAt:
               $ref: '#/components/schemas/Time'
+              description: When the workspace was created.
             changedAt:
               $ref: '#/components/schemas/Time'
+              description: When the workspace was last changed.
             keyCounts:
               $ref: '#/components/schemas/KeyCounts'
     KeyCounts:
@@ -10425,18 +10717,23 @@ components:
       properties:
         active:
           type: integer
+          description: The number of active keys.
           format: int64
         suspended:
           type: integer
+          description: The number of suspended keys.
           format: int64
         expired:
           type: integer
+          description: The number of expired keys.
           format: int64
         revoked:
           type: integer
+          description: The number of revoked keys.
           format: int64
         pending:
           type: integer
+          description: The number of keys whose `notBefore` is still in the future.
           format: int64
         expiringIn7d:
           type: integer
@@ -10453,12 +10750,15 @@ components:
         url:
           type: string
           description: |
-            The page, with the token in its fragment. Begins with the setting `portal_url`; by default, with
-            the URL in the request's header `X-Keyledger-Url`, or else its host and `X-Forwarded-Prefix`.
+            The address of the page, with the token in its fragment. Send the customer there, or show it in a frame.
+            It begins with the setting `portal_url`. Without that setting, it begins with the URL in the request's
+            header `X-Keyledger-Url`, or else with the request's host and `X-Forwarded-Prefix`.
         token:
           type: string
+          description: The session's token, for calling the routes below `/portal/{workspace}` yourself.
         expiresAt:
           $ref: '#/components/schemas/Time'
+          description: When the session ends.
         ignored:
           type: array
           description: The limits in the request that have no effect, because the owner is a customer.
@@ -10481,20 +10781,23 @@ components:
           maxLength: 200
         rights:
           type: [array, 'null']
-          description: 'Default: all but `origins`. With none, the customer can only look.'
+          description: |
+            What the customer may do: `create`, `rotate` and `revoke` keys, set their `origins`, and set `caps` on
+            overage. Default: all but `origins`. With an empty list, the customer can only look.
           maxItems: 5
           items:
             type: string
             enum: [create, rotate, revoke, origins, caps]
         scopes:
           type: [array, 'null']
-          description: Scopes that keys can have.
+          description: The scopes that the customer can give their keys. If you omit it, the session sets no limit.
           minItems: 1
           maxItems: 100
           items:
             $ref: '#/components/schemas/Scope'
         environments:
           type: [array, 'null']
+          description: The environments in which the customer can have keys. If you omit it, all are allowed.
           minItems: 1
           maxItems: 32
           items:
@@ -10511,8 +10814,10 @@ components:
             properties:
               kind:
                 $ref: '#/components/schemas/Name'
+                description: The type of the object, such as `agent` or `project`.
               id:
                 type: string
+                description: Your own ID of the object.
                 minLength: 1
                 maxLength: 200
               label:
@@ -10522,7 +10827,7 @@ components:
                 maxLength: 200
         keysMax:
           type: [integer, 'null']
-          description: Keys that the owner can have at a time, without revoked and expired ones.
+          description: How many keys the owner can have at a time. Revoked and expired keys don't count.
           minimum: 1
           maximum: 100000
         account:
@@ -10560,7 +10865,8 @@ components:
             - $ref: '#/components/schemas/Locale'
             - type: 'null'
         expiresIn:
-          description: From one minute to one hour; 30 minutes by default.
+          description: |
+            How long the session lasts, from one minute to one hour. Default: 30 minutes.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
@@ -10574,14 +10880,19 @@ components:
       additionalProperties: true
     KeyStatus:
       type: string
+      description: |
+        Only an `active` key passes checks. A `pending` key waits for its `notBefore`, a `suspended` one for a
+        resumption, and an `expired` one for a later `expiresAt`. A `revoked` key never works again.
       enum: [active, suspended, expired, revoked, pending]
     Metadata:
       type: [object, 'null']
       additionalProperties: true
-      description: Any object, at most 8 KiB of JSON. Numbers are kept as written.
+      description: Your own data, as any JSON object of at most 8 KiB. Numbers are kept as written.
     AllowedIps:
       type: [array, 'null']
-      description: Client addresses and ranges from which the key can be used; if empty, from everywhere.
+      description: |
+        The client addresses and CIDR ranges from which the key can be used. If the list is empty, it works from
+        everywhere.
       maxItems: 100
       items:
         type: string
@@ -10609,13 +10920,18 @@ components:
       properties:
         name:
           type: string
+          description: A name by which people recognize the key, such as `Website`.
           minLength: 1
           maxLength: 200
         environment:
           $ref: '#/components/schemas/Name'
+          description: The workspace's environment that the key belongs to, such as `live`. It can't be changed later.
           examples: [live]
         scopes:
           $ref: '#/components/schemas/Scopes'
+          description: |
+            What the key may do, such as `["leads:read"]`. An empty list grants no scope, unless the workspace has
+            `emptyScopes: all`.
         resource:
           description: The only resource for which the key can be used.
           oneOf:
@@ -10624,35 +10940,48 @@ components:
         owner:
           type: [string, 'null']
           description: |
-            Stored in Unicode normalization form C, without invisible characters or surrounding spaces. Owners
-            are compared in this form, including those of older keys.
+            Your own ID of the person or company that holds the key. If that owner is a customer, the key shares their
+            plan and limits. It is stored in Unicode normalization form C, without invisible characters or surrounding
+            spaces. Owners are compared in this form, including those of older keys.
           minLength: 1
           maxLength: 200
         metadata:
           $ref: '#/components/schemas/Metadata'
         expiresAt:
-          description: Can be in the past; the key is then `expired`. Limited by `maxKeyLifetime` of the workspace.
+          description: |
+            When the key expires: a time, a date, or a relative time such as `90d`. Without it, the key never expires,
+            unless the workspace has a `maxKeyLifetime`, which also limits this time. A time in the past makes the key
+            `expired`.
           $ref: '#/components/schemas/TimeToSet'
         notBefore:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            When the key starts to work: a time, a date, or a relative time such as `2d`. Until then it is `pending`.
           examples: ['2027-01-01T00:00:00Z']
         plan:
-          description: A plan of the workspace. Its limits apply where `rateLimit` or `quota` is null.
+          description: |
+            The slug of a plan of the workspace. The plan's limits apply where the key has no `rateLimit` or `quota`
+            of its own.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
           x-omitempty: true
         billingAnchor:
-          description: A date, such as 2026-03-17. A calendar quota resets on that day of the week, month or year.
+          description: |
+            A date, such as 2026-03-17, that sets when billing periods start. A calendar quota resets on that day of
+            the week, month or year.
           type: [string, 'null']
           examples: ['2026-03-17']
           x-omitempty: true
         rateLimit:
-          description: Null to use the limit of the plan, or else of the environment.
+          description: |
+            How many checks the key can make in a window. With null, it has the limit of its plan, or else of its
+            environment.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
         quota:
+          description: How many units the key can use in a window. Each check uses its `cost`, which is 1 by default.
           oneOf:
             - $ref: '#/components/schemas/Quota'
             - type: 'null'
@@ -10678,10 +11007,14 @@ components:
       properties:
         name:
           type: string
+          description: A name by which people recognize the key, such as `Website`.
           minLength: 1
           maxLength: 200
         owner:
           type: [string, 'null']
+          description: |
+            Your own ID of the person or company that holds the key. Changing it moves the key to the new owner's
+            customer.
           minLength: 1
           maxLength: 200
           x-omitempty: true
@@ -10690,26 +11023,35 @@ components:
           x-omitempty: true
         expiresAt:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            When the key expires: a time, a date, or a relative time such as `90d`. Null removes the expiry, as far as
+            the workspace's `maxKeyLifetime` allows.
           x-omitempty: true
         plan:
-          description: A plan of the workspace. Its limits apply where `rateLimit` or `quota` is null.
+          description: |
+            The slug of a plan of the workspace. The plan's limits apply where the key has no `rateLimit` or `quota`
+            of its own.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
           x-omitempty: true
         billingAnchor:
-          description: A date, such as 2026-03-17. A calendar quota resets on that day of the week, month or year.
+          description: |
+            A date, such as 2026-03-17, that sets when billing periods start. A calendar quota resets on that day of
+            the week, month or year.
           type: [string, 'null']
           examples: ['2026-03-17']
           x-omitempty: true
         rateLimit:
-          description: Null to use the limit of the plan, or else of the environment.
+          description: |
+            How many checks the key can make in a window. With null, it has the limit of its plan, or else of its
+            environment.
           oneOf:
             - $ref: '#/components/schemas/RateLimitPatch'
             - type: 'null'
           x-omitempty: true
         quota:
-          description: Null removes it.
+          description: Changes to the key's quota, which are merged with the current one. Null removes the quota.
           oneOf:
             - $ref: '#/components/schemas/QuotaPatch'
             - type: 'null'
@@ -10721,11 +11063,14 @@ components:
           $ref: '#/components/schemas/AllowedOrigins'
           x-omitempty: true
         trust:
-          description: Only for a workload. Merged with its current trust.
+          description: |
+            Only for a workload: changes to the tokens that it trusts, which are merged with its current `trust`.
           type: [object, 'null']
           x-omitempty: true
         account:
-          description: Null takes the key out of its account. What it has used stays with the old account.
+          description: |
+            The account whose limits the key shares. Null takes the key out of its account. What it has used stays
+            with the old account.
           oneOf:
             - $ref: '#/components/schemas/KeyId'
             - type: 'null'
@@ -10738,6 +11083,8 @@ components:
           x-omitempty: true
         notBefore:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            When the key starts to work: a time, a date, or a relative time such as `2d`. Until then it is `pending`.
           x-omitempty: true
         reason:
           $ref: '#/components/schemas/Reason'
@@ -10747,7 +11094,9 @@ components:
           x-omitempty: true
         revision:
           type: [integer, 'null']
-          description: Revision to change, as in `If-Match`.
+          description: |
+            The revision that you read. If the record has changed since, the response is 412 and nothing is changed,
+            as with `If-Match`.
           x-omitempty: true
     ResourcePatch:
       type: object
@@ -10756,8 +11105,10 @@ components:
       properties:
         kind:
           $ref: '#/components/schemas/Name'
+          description: The type of the object, such as `agent` or `project`.
         id:
           type: string
+          description: Your own ID of the object.
           minLength: 1
           maxLength: 200
     RateLimitPatch:
@@ -10767,6 +11118,7 @@ components:
       properties:
         limit:
           type: integer
+          description: The number of checks that are allowed in each window.
           minimum: 1
           maximum: 1000000000
         window:
@@ -10794,11 +11146,14 @@ components:
       properties:
         limit:
           type: integer
+          description: The number of units that can be used in each window, or in all if the quota never resets.
           format: int64
           minimum: 0
           maximum: 1000000000000000
         window:
-          description: Null if the quota never resets.
+          description: |
+            How often the quota refills: `day`, `week`, `month`, `year`, or a fixed length such as `1h`. Null if it
+            never resets.
           oneOf:
             - $ref: '#/components/schemas/QuotaWindow'
             - type: 'null'
@@ -10814,78 +11169,104 @@ components:
           x-omitempty: true
         lease:
           type: [boolean, 'null']
+          description: |
+            Whether nodes reserve units in advance, so that most checks don't wait for the leader. See `lease` in
+            `Quota`.
           x-omitempty: true
     Secret:
       type: object
+      description: One of a key's tokens. The token itself is not stored.
       required: [version, hint, createdAt, validUntil, lastUsedAt]
       properties:
         version:
           type: integer
+          description: The number of the token within its key, from 1. Each rotation adds a higher one.
           minimum: 1
         hint:
           type: [string, 'null']
           description: Eight characters that help people recognize the token; null for an imported one.
         createdAt:
           $ref: '#/components/schemas/Time'
+          description: When the key got this token.
         validUntil:
-          description: When it stopped or will stop being valid, after it was replaced.
+          description: |
+            When the token stopped or will stop working, because a rotation replaced it. Null for the current token.
           $ref: '#/components/schemas/TimeOrNull'
         lastUsedAt:
-          description: |
-            Time of the newest successful check with this secret. Ignored if you send it back.
+          description: The time of the newest allowed check with this token. It is ignored if you send it back.
           $ref: '#/components/schemas/TimeOrNull'
     Key:
       type: object
+      description: A key, without its token. Accounts, people and workloads have the same fields.
       required: [id, workspace, name, environment, hint, scopes, resource, owner, metadata, status,
                  createdAt, notBefore, expiresAt, rotatedAt, suspendedAt, revokedAt, lastUsedAt, rateLimit,
                  quota, allowedIps, secrets, revision, seq]
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The key's ID. It stays the same when the token is rotated, and is not secret.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the key's workspace.
         name:
           type: [string, 'null']
-          description: Null if it was erased.
+          description: The name by which people recognize the key. Null if it was erased.
         environment:
           $ref: '#/components/schemas/Name'
+          description: The environment that the key belongs to, such as `live`.
         hint:
           type: [string, 'null']
-          description: Of the newest token.
+          description: |
+            Eight characters of the newest token, by which people recognize it. Null if that token was imported
+            without a hint, or if the record has no token.
         descendants:
           $ref: '#/components/schemas/KeyDescendants'
         oldHash:
           type: string
-          description: The imported token's hash, such as `bcrypt`, until its first check replaces it.
+          description: |
+            The algorithm with which another system hashed the imported token, such as `bcrypt`. It is present until
+            the token's first check replaces that hash with SHA-256.
         scopes:
           $ref: '#/components/schemas/Scopes'
+          description: |
+            What the key may do, such as `["leads:read"]`. An empty list grants no scope, unless the workspace has
+            `emptyScopes: all`.
         resource:
+          description: The only resource for which the key works. Null if it works for all.
           oneOf:
             - $ref: '#/components/schemas/Resource'
             - type: 'null'
         owner:
           type: [string, 'null']
+          description: |
+            Your own ID of the person or company that holds the key. Null if it has none, or if it was erased.
         metadata:
           $ref: '#/components/schemas/Metadata'
         status:
           $ref: '#/components/schemas/KeyStatus'
         createdAt:
           $ref: '#/components/schemas/Time'
+          description: When the key was created or imported.
         notBefore:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the key starts to work. Null if no such time is set.
         expiresAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the key expires. Null if it never does.
         rotatedAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the key got its current token. Null if it was never rotated.
         suspendedAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the key was suspended. Null if it isn't suspended.
         suspendedFor:
           type: string
           description: '`unused` if the server suspended the key under `suspendUnusedAfter`. Omitted otherwise.'
         revokedAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the key was revoked. Null if it isn't revoked.
         lastUsedAt:
-          description: Time of the newest successful check.
+          description: The time of the newest allowed check. Null if there was none.
           $ref: '#/components/schemas/TimeOrNull'
         usesAsOf:
           description: |
@@ -10893,16 +11274,20 @@ components:
             and the remaining quota are from this time, shortly before. Null if nothing is known of them.
           $ref: '#/components/schemas/TimeOrNull'
         rateLimit:
-          description: Null to use the limit of the plan, or else of the environment.
+          description: |
+            The key's own rate limit. If it is null, the key has the limit of its plan, or else of its environment.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
         quota:
+          description: |
+            The key's own quota, and what is left of it. Null if it has none. A quota from a plan is in `limits`.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
         plan:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the plan that this record names itself. Omitted if it names none.
         customerSince:
           description: When the account became a customer. Omitted otherwise.
           type: string
@@ -10912,14 +11297,21 @@ components:
           type: string
           format: date-time
         billingAnchor:
-          description: A date, such as 2026-03-17. A calendar quota resets on that day of the week, month or year.
+          description: |
+            A date, such as 2026-03-17, that sets when billing periods start. A calendar quota resets on that day of
+            the week, month or year.
           type: string
         quotaOverride:
           $ref: '#/components/schemas/CustomerQuotaPatch'
+          description: |
+            Only in a customer's account: the fields in which their quota differs from their plan's.
         nextPlan:
           $ref: '#/components/schemas/Slug'
+          description: |
+            Only in a customer's account: the plan that replaces `plan` at `nextPlanAt`.
         nextPlanAt:
           $ref: '#/components/schemas/Time'
+          description: When `nextPlan` takes effect. Omitted if no change of plan is scheduled.
         namedLimits:
           description: |
             In a customer's account, their own fields. From `/v1/me`, a `NamedLimitState` for each limit in force.
@@ -10935,11 +11327,14 @@ components:
           $ref: '#/components/schemas/LimitsInForce'
         allowedIps:
           type: array
+          description: |
+            The client addresses and CIDR ranges from which the key can be used. If the list is empty, it works from
+            everywhere.
           items:
             type: string
         allowedOrigins:
           type: array
-          description: Omitted if not set.
+          description: The origins of the web pages in which the key can be used. Omitted if it needs no origin.
           items:
             type: string
         account:
@@ -10948,88 +11343,112 @@ components:
         health:
           $ref: '#/components/schemas/KeyHealth'
         accountExpiredAt:
-          description: Only once the key's customer has expired. The key is then denied as `expired`.
+          description: When the key's customer expired. The key is then denied as `expired`. Omitted otherwise.
           $ref: '#/components/schemas/Time'
         limitedTo:
-          description: Only in a workspace's list, if its `resourceScopes` or a plan's `scopes` leave the key just these scopes.
+          description: |
+            The scopes that the key really has, if the workspace's `resourceScopes` or a plan's `scopes` narrow its
+            own. Only a workspace's list of keys has this field.
           type: array
           items:
             $ref: '#/components/schemas/Scope'
         accountClosedAt:
-          description: Only while the key's account is closed. The key is then denied as `revoked`.
+          description: When the key's account was closed. The key is then denied as `revoked`. Omitted otherwise.
           $ref: '#/components/schemas/Time'
         accountSuspendedAt:
-          description: Only while the key's account is suspended. The key is then denied, whatever its `status`.
+          description: |
+            When the key's account was suspended. The key is then denied, whatever its own `status`. Omitted
+            otherwise.
           $ref: '#/components/schemas/Time'
         origin:
           type: string
-          description: '`account`, `person` or `workload`; omitted for a key with a token.'
+          description: |
+            What kind of record this is: `account`, `person` or `workload`. Omitted for a key with a token.
         role:
           description: Only for a person or workload. The role that has exactly its scopes.
           type: [string, 'null']
         trust:
-          description: Only for a workload.
+          description: |
+            Only for a workload: the tokens with which it can sign in.
           $ref: '#/components/schemas/WorkloadTrust'
         secrets:
           type: array
-          description: Oldest first; the last one is current. Empty for an account.
+          description: The key's tokens, oldest first, without their text. The last one is current. An account has none.
           items:
             $ref: '#/components/schemas/Secret'
         revision:
           type: integer
-          description: Number of changes to the key, without checks.
+          description: |
+            The number of changes to the key, which checks don't increase. Send it in `If-Match` to change only this
+            version.
         seq:
-          description: Its newest change.
+          description: The event that last changed the key.
           $ref: '#/components/schemas/Seq'
         customer:
-          description: Only from `/v1/me`, without `metadata`, and not for a derived token.
+          description: |
+            The customer that the key belongs to, without `metadata`. Only `/v1/me` returns it, and not for a derived
+            token.
           $ref: '#/components/schemas/CheckedCustomer'
         derived:
-          description: Only from `/v1/me`, for a derived token.
+          description: The derived token that was presented. Only `/v1/me` returns it.
           $ref: '#/components/schemas/DerivedToken'
     CustomerStatus:
       type: string
+      description: |
+        The customer's keys work only while the customer is `active`. They are denied while the customer is
+        `suspended` or `expired`, and are revoked when the customer is `closed`.
       enum: [active, suspended, expired, closed]
     Customer:
       type: object
-      description: The one account of an owner. Every key of that owner belongs to it.
+      description: The plan, limits and balance that all keys of one owner share.
       required: [id, owner, name, status, plan, nextPlan, nextPlanAt, billingAnchor, quota, rateLimit, metadata,
                  expiresAt, limits, period, createdAt, suspendedAt, closedAt, revision]
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the customer's account. Their keys have it in `account`.
         owner:
           type: [string, 'null']
-          description: Null once it is erased.
+          description: Your own ID of the customer, which is also the `owner` of their keys. Null once it is erased.
         name:
           type: [string, 'null']
+          description: The name that people see, such as that of the company.
         status:
           $ref: '#/components/schemas/CustomerStatus'
         plan:
+          description: The slug of the customer's plan. Null if they have none.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
         nextPlan:
-          description: Replaces `plan` at `nextPlanAt`.
+          description: The plan that replaces `plan` at `nextPlanAt`. Null if no change is scheduled.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
         nextPlanAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When `nextPlan` takes effect. Null if no change is scheduled.
         billingAnchor:
           type: [string, 'null']
+          description: |
+            A date, such as 2026-03-17, that sets when billing periods start. A calendar quota resets on that day of
+            the week, month or year.
         quota:
-          description: Only the customer's own fields, which override the plan's.
+          description: |
+            The fields in which the customer's quota differs from their plan's. `limits.quota` has the result and the
+            balance.
           oneOf:
             - $ref: '#/components/schemas/CustomerQuotaPatch'
             - type: 'null'
         rateLimit:
-          description: Only the customer's own.
+          description: |
+            The customer's own rate limit, which overrides their plan's. `limits.rateLimit` has the one in force.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
         namedLimits:
-          description: Only the customer's own fields. Omitted if there are none.
+          description: |
+            The fields in which the customer's named limits differ from their plan's. Omitted if there are none.
           $ref: '#/components/schemas/NamedLimitPatches'
           x-omitempty: true
         overageCaps:
@@ -11039,47 +11458,53 @@ components:
           $ref: '#/components/schemas/Metadata'
         expiresAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the customer's keys stop working, as at the end of a trial. Null if there is no such time.
         limits:
           $ref: '#/components/schemas/CustomerLimits'
         period:
           $ref: '#/components/schemas/BillingPeriod'
         createdAt:
           $ref: '#/components/schemas/Time'
+          description: When the customer's record was created.
         suspendedAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the customer was suspended. Null if they aren't suspended.
         closedAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the customer was closed. Null if they aren't closed.
         health:
           $ref: '#/components/schemas/KeyHealth'
         revision:
           type: integer
+          description: The number of changes to the customer. Send it in `If-Match` to change only this version.
           format: int64
     CustomerLimits:
       type: object
-      description: The limits in force, and the balance.
+      description: The limits that result from the customer's plan and their own fields, and what is left of them.
       required: [rateLimit, keyRateLimit, quota]
       properties:
         rateLimit:
-          description: For all keys together.
+          description: The rate limit of all the customer's keys together. Null if there is none.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
         keyRateLimit:
-          description: For each key.
+          description: The plan's rate limit for each single key. Null if it has none.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
         quota:
+          description: The quota that the customer's keys share, and what is left of it. Null if there is none.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
         namedLimits:
-          description: Omitted if there are none.
+          description: The named limits in force, by name, with the usage of each quota. Omitted if there are none.
           type: object
           additionalProperties:
             $ref: '#/components/schemas/NamedLimitInForce'
         meterCredits:
-          description: Unspent credits by meter, also where it has no quota now. Omitted if there are none.
+          description: The unspent credits for each meter, even if it has no quota now. Omitted if there are none.
           type: object
           additionalProperties:
             type: integer
@@ -11096,14 +11521,17 @@ components:
       properties:
         from:
           $ref: '#/components/schemas/Time'
+          description: When the period starts.
         until:
           $ref: '#/components/schemas/Time'
+          description: When the period ends. This moment belongs to the next period.
     CustomerPage:
       type: object
       required: [items, nextCursor]
       properties:
         items:
           type: array
+          description: The customers on this page.
           items:
             $ref: '#/components/schemas/Customer'
         counts:
@@ -11112,16 +11540,21 @@ components:
           $ref: '#/components/schemas/NextCursor'
     CustomerQuotaPatch:
       type: object
-      description: Null returns a field other than `window` to the plan's value.
+      description: |
+        The fields in which a customer's quota differs from their plan's. Setting a field to null restores the plan's
+        value, except for `window`, where null means that the quota never resets.
       properties:
         limit:
           type: [integer, 'null']
+          description: The number of units that the customer can use in each window.
           x-omitempty: true
           format: int64
           minimum: 0
           maximum: 1000000000000000
         window:
-          description: Null if the quota never resets.
+          description: |
+            How often the quota refills: `day`, `week`, `month`, `year`, or a fixed length such as `1h`. Null if it
+            never resets.
           oneOf:
             - $ref: '#/components/schemas/QuotaWindow'
             - type: 'null'
@@ -11137,6 +11570,9 @@ components:
           x-omitempty: true
         lease:
           type: [boolean, 'null']
+          description: |
+            Whether nodes reserve units in advance, so that most checks don't wait for the leader. See `lease` in
+            `Quota`.
           x-omitempty: true
     CustomerPatch:
       type: object
@@ -11147,40 +11583,48 @@ components:
       properties:
         name:
           type: [string, 'null']
+          description: The name that people see, such as that of the company.
           minLength: 1
           maxLength: 200
           x-omitempty: true
         plan:
-          description: Applies at once.
+          description: The slug of the customer's plan. A change applies at once.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
           x-omitempty: true
         nextPlan:
-          description: Applies at the end of the billing period. A request that changes `plan` without it cancels it.
+          description: |
+            A plan that replaces `plan` at the end of the billing period, as for a downgrade. A request that changes
+            `plan` and omits this field cancels it.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
           x-omitempty: true
         billingAnchor:
-          description: A date, such as 2026-03-17. A calendar quota resets on that day of the week, month or year.
+          description: |
+            A date, such as 2026-03-17, that sets when billing periods start. A calendar quota resets on that day of
+            the week, month or year.
           type: [string, 'null']
           examples: ['2026-03-17']
           x-omitempty: true
         quota:
-          description: Overrides the plan's, field by field.
+          description: |
+            The fields in which the customer's quota differs from their plan's, such as `{"limit": 5000}`.
           oneOf:
             - $ref: '#/components/schemas/CustomerQuotaPatch'
             - type: 'null'
           x-omitempty: true
         rateLimit:
-          description: Overrides the plan's.
+          description: A rate limit for all the customer's keys together, which overrides their plan's.
           oneOf:
             - $ref: '#/components/schemas/RateLimitPatch'
             - type: 'null'
           x-omitempty: true
         namedLimits:
-          description: Override the plan's, field by field. A limit that the plan lacks must be complete.
+          description: |
+            The fields in which the customer's named limits differ from their plan's. A limit that the plan lacks must
+            be complete.
           $ref: '#/components/schemas/NamedLimitPatches'
           x-omitempty: true
         overageCaps:
@@ -11191,6 +11635,9 @@ components:
           x-omitempty: true
         expiresAt:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            When the customer's keys stop working, as at the end of a trial: a time, a date, or a relative time such
+            as `14d`. Null means never.
           x-omitempty: true
         reason:
           $ref: '#/components/schemas/Reason'
@@ -11200,7 +11647,9 @@ components:
           x-omitempty: true
         revision:
           type: [integer, 'null']
-          description: Revision to change, as in `If-Match`.
+          description: |
+            The revision that you read. If the record has changed since, the response is 412 and nothing is changed,
+            as with `If-Match`.
           x-omitempty: true
     Account:
       description: |
@@ -11214,6 +11663,7 @@ components:
       properties:
         items:
           type: array
+          description: The accounts on this page.
           items:
             $ref: '#/components/schemas/Account'
         counts:
@@ -11222,21 +11672,34 @@ components:
           $ref: '#/components/schemas/NextCursor'
     Plan:
       type: object
+      description: A set of limits that many customers, accounts or keys have. Each of them has its own counters.
       required: [slug, workspace, name, rateLimit, quota, revision, seq, createdAt, changedAt]
       properties:
         slug:
           $ref: '#/components/schemas/Slug'
+          description: |
+            The name by which customers, accounts and keys refer to the plan, such as `pro`. It can't be changed.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the plan's workspace.
         name:
           type: string
+          description: The name that people see.
         rateLimit:
+          description: |
+            The rate limit of each customer, account or key on the plan. A customer's keys share it. Null means none.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
         keyRateLimit:
           $ref: '#/components/schemas/RateLimit'
+          description: |
+            A rate limit for each key of a customer, counted separately. It replaces the limit of the key's
+            environment. A key's own limit can only lower it, and so can an environment that has a lower limit than
+            another one. Needs ledger format 5.
         quota:
+          description: |
+            The quota of each customer, account or key on the plan. A customer's keys share it. Null means none.
           oneOf:
             - $ref: '#/components/schemas/Quota'
             - type: 'null'
@@ -11250,23 +11713,31 @@ components:
           $ref: '#/components/schemas/PlanUsers'
         revision:
           type: integer
+          description: The number of changes to the plan. Send it in `If-Match` to change only this version.
           format: int64
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The event that last changed the plan.
         createdAt:
           $ref: '#/components/schemas/Time'
+          description: When the plan was created.
         changedAt:
           $ref: '#/components/schemas/Time'
+          description: When the plan was last changed.
     PlanUsers:
       type: object
-      description: Without revoked keys and the portal's "Shared limits" accounts. Left out with `asOf`.
+      description: |
+        How many keys and accounts are on the plan. Revoked keys and the portal's "Shared limits" accounts aren't
+        counted. Omitted with `asOf`.
       required: [keys, accounts]
       properties:
         keys:
           type: integer
+          description: The number of keys that name the plan themselves.
           format: int64
         accounts:
           type: integer
+          description: The number of accounts on the plan, including customers.
           format: int64
     PlanPage:
       type: object
@@ -11274,6 +11745,7 @@ components:
       properties:
         items:
           type: array
+          description: The plans on this page.
           items:
             $ref: '#/components/schemas/Plan'
         nextCursor:
@@ -11285,26 +11757,34 @@ components:
       properties:
         slug:
           $ref: '#/components/schemas/Slug'
+          description: |
+            The name by which customers, accounts and keys refer to the plan, such as `pro`. It can't be changed.
         name:
-          description: The slug by default. It can't be erased.
+          description: |
+            The name that people see. Default: the slug. It can't be erased.
           type: [string, 'null']
           minLength: 1
           maxLength: 200
           x-omitempty: true
         rateLimit:
+          description: |
+            The rate limit of each customer, account or key on the plan. A customer's keys share it. Null means none.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
           x-omitempty: true
         keyRateLimit:
           description: |
-            Limits each key of a customer separately, in place of its environment's limit. A key's own limit can
-            only lower it, and so can an environment that has a lower limit than another one. Needs format 5.
+            A rate limit for each key of a customer, counted separately. It replaces the limit of the key's
+            environment. A key's own limit can only lower it, and so can an environment that has a lower limit than
+            another one. Needs ledger format 5.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
           x-omitempty: true
         quota:
+          description: |
+            The quota of each customer, account or key on the plan. A customer's keys share it. Null means none.
           oneOf:
             - $ref: '#/components/schemas/Quota'
             - type: 'null'
@@ -11326,25 +11806,31 @@ components:
       description: Omitted fields stay as they are, and null clears a field. You can send back what you read.
       properties:
         name:
-          description: The slug by default. It can't be erased.
+          description: |
+            The name that people see. Default: the slug. It can't be erased.
           type: [string, 'null']
           minLength: 1
           maxLength: 200
           x-omitempty: true
         rateLimit:
+          description: |
+            The rate limit of each customer, account or key on the plan. A customer's keys share it. Null means none.
           oneOf:
             - $ref: '#/components/schemas/RateLimitPatch'
             - type: 'null'
           x-omitempty: true
         keyRateLimit:
           description: |
-            Limits each key of a customer separately, in place of its environment's limit. A key's own limit can
-            only lower it, and so can an environment that has a lower limit than another one. Needs format 5.
+            A rate limit for each key of a customer, counted separately. It replaces the limit of the key's
+            environment. A key's own limit can only lower it, and so can an environment that has a lower limit than
+            another one. Needs ledger format 5.
           oneOf:
             - $ref: '#/components/schemas/RateLimitPatch'
             - type: 'null'
           x-omitempty: true
         quota:
+          description: |
+            The quota of each customer, account or key on the plan. A customer's keys share it. Null means none.
           oneOf:
             - $ref: '#/components/schemas/QuotaPatch'
             - type: 'null'
@@ -11362,38 +11848,46 @@ components:
           $ref: '#/components/schemas/Force'
           x-omitempty: true
         revision:
-          description: Revision to change, as in `If-Match`.
+          description: |
+            The revision that you read. If the record has changed since, the response is 412 and nothing is changed,
+            as with `If-Match`.
           type: [integer, 'null']
           x-omitempty: true
     LimitsInForce:
       type: object
-      description: Only with a plan, or a customer's own quota or named limits. Each limit is the record's own, or else its plan's.
+      description: |
+        The limits that apply to the record: each is its own, or else its plan's. Present only if it has a plan, or is
+        a customer with their own quota or named limits.
       required: [rateLimit, rateLimitFrom, quota, quotaFrom, planRevision]
       properties:
         rateLimit:
-          description: If it is null, the environment's limit applies to a key.
+          description: The rate limit in force. If it is null, a key has the limit of its environment.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
         rateLimitFrom:
-          description: Either `key` or `plan`; null without such a limit.
+          description: |
+            Where the rate limit comes from: `key` for the record itself, or `plan`. Null if there is none.
           type: [string, 'null']
         keyRateLimit:
           $ref: '#/components/schemas/RateLimit'
+          description: The plan's rate limit for each single key of a customer. Omitted if it has none.
         quota:
+          description: The quota in force, and what is left of it. Null if there is none.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
         quotaFrom:
-          description: Either `key` or `plan`; null without such a limit.
+          description: |
+            Where the quota comes from: `key` for the record itself, or `plan`. Null if there is none.
           type: [string, 'null']
         namedLimits:
-          description: Omitted if there are none.
+          description: The named limits in force, by name, with the usage of each quota. Omitted if there are none.
           type: object
           additionalProperties:
             $ref: '#/components/schemas/NamedLimitInForce'
         meterCredits:
-          description: Unspent credits by meter, also where it has no quota now. Omitted if there are none.
+          description: The unspent credits for each meter, even if it has no quota now. Omitted if there are none.
           type: object
           additionalProperties:
             type: integer
@@ -11403,6 +11897,7 @@ components:
           x-omitempty: true
         planRevision:
           type: integer
+          description: The revision of the plan from which these limits come.
           format: int64
     ProvedPlan:
       type: object
@@ -11410,6 +11905,7 @@ components:
       properties:
         head:
           $ref: '#/components/schemas/SealedHead'
+          description: The sealed state of the plan's history, which proves that `items` is complete.
         items:
           description: The plan's `PlanSet` events up to the seal, oldest first.
           type: array
@@ -11422,10 +11918,12 @@ components:
       properties:
         name:
           type: string
+          description: A name by which people recognize the account.
           minLength: 1
           maxLength: 200
         environment:
           $ref: '#/components/schemas/Name'
+          description: An environment of the workspace, such as `live`.
           examples: [live]
         owner:
           type: [string, 'null']
@@ -11437,22 +11935,28 @@ components:
           $ref: '#/components/schemas/Metadata'
           x-omitempty: true
         plan:
-          description: A plan of the workspace. Its limits apply where `rateLimit` or `quota` is null.
+          description: |
+            The slug of a plan of the workspace. The plan's limits apply where the account has no `rateLimit` or
+            `quota` of its own.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
           x-omitempty: true
         billingAnchor:
-          description: A date, such as 2026-03-17. A calendar quota resets on that day of the week, month or year.
+          description: |
+            A date, such as 2026-03-17, that sets when billing periods start. A calendar quota resets on that day of
+            the week, month or year.
           type: [string, 'null']
           examples: ['2026-03-17']
           x-omitempty: true
         rateLimit:
+          description: The rate limit of all keys in the account together.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
           x-omitempty: true
         quota:
+          description: The quota that all keys in the account share.
           oneOf:
             - $ref: '#/components/schemas/Quota'
             - type: 'null'
@@ -11476,7 +11980,7 @@ components:
       properties:
         cost:
           type: integer
-          description: Quota units to take, or to give back in a refund. With `meters`, it is 0 by default.
+          description: The units to take in a charge, or to give back in a refund. With `meters`, it is 0 by default.
           x-go-type-skip-optional-pointer: true
           x-omitempty: false
           minimum: 0
@@ -11496,10 +12000,12 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key, account or customer that was charged.
         cost:
           type: integer
+          description: The units that were charged.
         quota:
-          description: Null if the key has no quota of its own.
+          description: The key's quota afterward. Null if the key has no quota of its own.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
@@ -11518,7 +12024,9 @@ components:
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the account or customer.
         quota:
+          description: The account's quota, and what is left of it. Null if it has none.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
@@ -11528,13 +12036,15 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key, account or customer that was refunded.
         cost:
           type: integer
+          description: The units that the request asked to give back.
         refunded:
           type: integer
           description: The units that were given back, from 0 to `cost`.
         quota:
-          description: Null if the key has no quota of its own.
+          description: The key's quota afterward. Null if the key has no quota of its own.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
@@ -11553,32 +12063,42 @@ components:
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the account or customer.
         refunded:
           type: integer
           description: The units that were given back, from 0 to `cost`.
         quota:
+          description: The account's quota, and what is left of it. Null if it has none.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
     QuotaLease:
       type: object
+      description: Units of a quota that one node has reserved.
       required: [node, boot, state, since, used, unused]
       properties:
         node:
           type: string
+          description: The ID of the node or light edge that holds the lease.
         boot:
           type: string
+          description: The number of the holder's run in which it took the lease.
         state:
           type: string
+          description: |
+            A `held` lease is still in use. The holder of a `lost` one won't return it, so you can reclaim its unused
+            units.
           enum: [held, lost]
         since:
           $ref: '#/components/schemas/Time'
+          description: When the units were leased.
         used:
           type: integer
           format: int64
           description: The cost of the checks that the holder has reported.
         unused:
           type: integer
+          description: The leased units, less `used`.
           format: int64
     QuotaLeaseList:
       type: object
@@ -11586,6 +12106,7 @@ components:
       properties:
         items:
           type: array
+          description: The open leases, oldest first.
           items:
             $ref: '#/components/schemas/QuotaLease'
         lost:
@@ -11598,8 +12119,10 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key or account.
         reclaimed:
           type: integer
+          description: The number of units that went back to the quota.
           format: int64
     CreditKey:
       type: object
@@ -11607,7 +12130,9 @@ components:
       additionalProperties: false
       properties:
         units:
-          description: A negative number takes back up to that many unspent credits, and needs format 5.
+          description: |
+            The number of units to add. A negative number takes back up to that many unspent credits, and needs ledger
+            format 5.
           type: integer
           format: int64
           not:
@@ -11632,15 +12157,19 @@ components:
       properties:
         key:
           $ref: '#/components/schemas/Key'
+          description: The key's record.
         token:
           type: [string, 'null']
-          description: Returned only once; null in a repeated response.
+          description: |
+            The secret text that the client sends. Store it or hand it over now, because the server keeps only its
+            digest. It is null in the response to a repeated request.
         fullAccess:
           type: boolean
           const: true
           description: Present, and true, only if a new key has full access because its scope list is empty.
     UsageCounts:
       type: object
+      description: The numbers of checks and units in a period.
       required: [total, cost, outcomes]
       properties:
         total:
@@ -11770,8 +12299,10 @@ components:
       properties:
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The event's number in the ledger.
         id:
           type: string
+          description: A unique ID of the event.
           format: uuid
         type:
           $ref: '#/components/schemas/EventType'
@@ -11780,16 +12311,22 @@ components:
           description: Format version of this event type.
         time:
           $ref: '#/components/schemas/Time'
+          description: When the event was recorded.
         workspace:
           type: string
+          description: |
+            The slug of the workspace that the event belongs to. Events about the whole ledger, and those that record
+            checks, have `system`.
         stream:
           type: string
-          description: The ID of a key, or `uses`, `audit` or `ledger`.
+          description: |
+            The history that the event belongs to: the ID of a key, or `uses`, `audit` or `ledger`.
         revision:
           type: integer
           description: Number of the event in its stream, from 1.
         actor:
           $ref: '#/components/schemas/Actor'
+          description: Who caused the event.
         requestId:
           description: |
             The request's `X-Request-Id`. It follows `portal:` if a customer sent the request in the portal; `reason`
@@ -11797,8 +12334,10 @@ components:
           type: [string, 'null']
         reason:
           type: [string, 'null']
+          description: The reason that the caller gave. Null if there was none, or if it was erased.
         data:
           type: object
+          description: What happened. Its fields depend on `type`, and are listed under `EventType`.
           additionalProperties: true
         leafHash:
           type: string
@@ -11815,8 +12354,10 @@ components:
       properties:
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The event, which is also the index of its leaf in the tree.
         size:
           $ref: '#/components/schemas/Seq'
+          description: The number of events in the tree that the proof leads to.
         leafHash:
           description: SHA-256 of 0x00 and the entry, in Base64.
           type: string
@@ -11824,10 +12365,12 @@ components:
           $ref: '#/components/schemas/ProofHashes'
     ProvedEntry:
       type: object
+      description: The stored bytes of an event, with the proof that it is in the ledger.
       required: [seq, entry, hashes]
       properties:
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The event's number, which is also the index of its leaf in the tree.
         entry:
           description: The hashed bytes, in Base64.
           type: string
@@ -11846,15 +12389,18 @@ components:
       properties:
         name:
           type: string
+          description: Which of the event's values this is.
           enum: [actorAddress, reason, name, owner, metadata, nameBefore, ownerBefore, metadataBefore, address]
         row:
           description: For `address`, which row of the `KeysUsed` event it belongs to, from 0.
           type: integer
         salt:
-          description: 32 bytes, in Base64.
+          description: |
+            The salt of the value's hash: 32 bytes, in Base64.
           type: string
         value:
           type: string
+          description: The value itself.
     SealedHead:
       description: |
         A leaf of the tree over all keys, sorted by ID. Its entry consists of the 16 bytes of the ID, then
@@ -11864,17 +12410,19 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key or plan.
         revision:
           description: Number of changes to the key.
           type: integer
         lastSeq:
-          description: Its newest event of any type.
+          description: The key's newest event of any type.
           type: integer
         total:
-          description: Number of its checks and charges.
+          description: The number of the key's checks and charges.
           type: integer
         position:
           type: integer
+          description: The index of this leaf in the tree over all keys, from 0.
         hashes:
           $ref: '#/components/schemas/ProofHashes'
     Identity:
@@ -11884,8 +12432,10 @@ components:
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the person's or workload's record.
         kind:
           type: string
+          description: A `person` signs in through single sign-on, and a `workload` with its platform's token.
           enum: [person, workload]
         name:
           description: The current name. Null if it was erased or redacted.
@@ -11904,11 +12454,13 @@ components:
       properties:
         claims:
           $ref: '#/components/schemas/ClaimRules'
+          description: The claims that a person must have to get this role.
         role:
-          description: A name from listRoles. Give either this or `scopes`.
+          description: The name of a role from `GET /v1/roles`. Give either this or `scopes`.
           type: [string, 'null']
         scopes:
           type: [array, 'null']
+          description: The administrator scopes to grant, such as `keys:read`. Give either this or `role`.
           items:
             $ref: '#/components/schemas/Scope'
         workspace:
@@ -11923,30 +12475,36 @@ components:
       properties:
         issuer:
           type: string
+          description: The issuer URL of your OpenID Connect provider.
         clientId:
           type: string
+          description: The client ID under which keyledger is registered at the provider.
         label:
           description: The name on the sign-in button.
           type: [string, 'null']
         scopes:
-          description: By default `openid`, `email` and `profile`.
+          description: |
+            The OpenID Connect scopes to ask the provider for. Default: `openid`, `email` and `profile`.
           type: [array, 'null']
           items:
             type: string
         subjectClaim:
-          description: By default `sub`.
+          description: |
+            The claim that identifies a person. Default: `sub`.
           type: [string, 'null']
         require:
+          description: The claims that everybody must have to sign in.
           oneOf:
             - $ref: '#/components/schemas/ClaimRules'
             - type: 'null'
         sessionLifetime:
-          description: From one minute to 12 hours; 8 hours by default.
+          description: |
+            How long a person's session lasts, from one minute to 12 hours. Default: 8 hours.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
         roles:
-          description: The first match wins.
+          description: Rules that give people a role by their claims. The first rule that matches decides.
           type: [array, 'null']
           items:
             $ref: '#/components/schemas/RoleRule'
@@ -11957,6 +12515,7 @@ components:
       properties:
         issuer:
           type: string
+          description: The issuer's URL, as in the `iss` claim of its tokens.
         jwks:
           description: Its public keys as a JWK Set. Null means that discovery finds them.
           type: [object, 'null']
@@ -11968,11 +12527,13 @@ components:
           description: The URL of this service. Required with `sso`.
           type: [string, 'null']
         sso:
+          description: How people sign in through your identity provider. Null turns single sign-on off.
           oneOf:
             - $ref: '#/components/schemas/SsoSettings'
             - type: 'null'
         issuers:
           type: [array, 'null']
+          description: The platforms whose tokens workloads can trust.
           items:
             $ref: '#/components/schemas/TrustedIssuer'
         breakGlass:
@@ -11981,7 +12542,7 @@ components:
           items:
             $ref: '#/components/schemas/KeyId'
         revision:
-          description: In a request, it works like If-Match.
+          description: The number of changes to the document. In a request, it works like `If-Match`.
           type: [integer, 'null']
         reason:
           $ref: '#/components/schemas/Reason'
@@ -11991,14 +12552,17 @@ components:
       properties:
         name:
           type: string
+          description: The role's name, for use in `role`.
         scopes:
           $ref: '#/components/schemas/Scopes'
+          description: The administrator scopes that the role grants.
     RoleList:
       type: object
       required: [items]
       properties:
         items:
           type: array
+          description: All roles.
           items:
             $ref: '#/components/schemas/AdminRole'
     WorkloadTrust:
@@ -12011,12 +12575,16 @@ components:
       properties:
         issuer:
           type: string
+          description: The token's `iss` claim. It must be one of the `issuers` in the identity document.
         audience:
           type: string
+          description: The value that the token must have in its `aud` claim.
         claims:
           $ref: '#/components/schemas/ClaimRules'
+          description: The other claims that the token must have. All must match, and a value may end in `*`.
         sessionLifetime:
-          description: From one minute to an hour; 15 minutes by default.
+          description: |
+            How long the workload's session lasts, from one minute to an hour. Default: 15 minutes.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
@@ -12027,13 +12595,16 @@ components:
       properties:
         email:
           type: string
+          description: The address with which the person will sign in. The provider must have verified it.
         name:
           type: [string, 'null']
+          description: The person's name.
         role:
-          description: A name from listRoles. Give either this or `scopes`.
+          description: The name of a role from `GET /v1/roles`. Give either this or `scopes`.
           type: [string, 'null']
         scopes:
           type: [array, 'null']
+          description: The administrator scopes to grant, such as `keys:read`. Give either this or `role`.
           items:
             $ref: '#/components/schemas/Scope'
         workspace:
@@ -12043,6 +12614,8 @@ components:
             - type: 'null'
         expiresAt:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            When the person's access ends: a time, a date, or a relative time such as `90d`.
         reason:
           $ref: '#/components/schemas/Reason'
     CreateWorkloadRequest:
@@ -12052,11 +12625,13 @@ components:
       properties:
         name:
           type: string
+          description: A name by which people recognize the workload.
         role:
-          description: A name from listRoles. Give either this or `scopes`.
+          description: The name of a role from `GET /v1/roles`. Give either this or `scopes`.
           type: [string, 'null']
         scopes:
           type: [array, 'null']
+          description: The administrator scopes to grant, such as `keys:read`. Give either this or `role`.
           items:
             $ref: '#/components/schemas/Scope'
         workspace:
@@ -12068,12 +12643,17 @@ components:
           $ref: '#/components/schemas/WorkloadTrust'
         owner:
           type: [string, 'null']
+          description: The person or team that is responsible for the workload.
         metadata:
           $ref: '#/components/schemas/Metadata'
         expiresAt:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            When the workload's access ends: a time, a date, or a relative time such as `90d`.
         notBefore:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            When the workload's access starts: a time, a date, or a relative time such as `2d`.
         rateLimit:
           description: Limits exchanges, which are 60 an hour without it, and each session's requests.
           oneOf:
@@ -12092,7 +12672,9 @@ components:
           $ref: '#/components/schemas/KeyId'
         person:
           type: string
+          description: The name of whoever signed in. It is verified only if `identity` is set.
         identity:
+          description: The verified person or workload. Null if an administrator key opened the session.
           oneOf:
             - $ref: '#/components/schemas/Identity'
             - type: 'null'
@@ -12100,7 +12682,7 @@ components:
           description: The ledger's current format. Nodes of version 0.4.0 or older omit it.
           type: integer
         token:
-          description: Only when it is opened with `bearer`.
+          description: The session's token. Present only in the response that opens a session with `bearer`.
           type: string
         key:
           description: The key that signed in.
@@ -12109,27 +12691,34 @@ components:
           properties:
             id:
               $ref: '#/components/schemas/KeyId'
+              description: The ID of the administrator key, person or workload.
             name:
               type: string
+              description: Its name.
         workspace:
           description: The only workspace that the session can access; null means all.
           type: [string, 'null']
         scopes:
           type: array
+          description: The administrator scopes that the session has.
           items:
             type: string
         createdAt:
           $ref: '#/components/schemas/Time'
+          description: When the session was opened.
         expiresAt:
           $ref: '#/components/schemas/Time'
+          description: When the session ends at the latest.
     SsoStatus:
       type: object
       required: [enabled, label, url]
       properties:
         enabled:
           type: boolean
+          description: Whether single sign-on is configured.
         label:
           type: [string, 'null']
+          description: The name on the sign-in button. Null if none is set.
         url:
           type: [string, 'null']
           description: The URL of this service that the provider redirects to. A sign-in must start there.
@@ -12140,10 +12729,11 @@ components:
       properties:
         codeChallenge:
           type: string
-          description: The SHA-256 of the verifier, in base64url.
+          description: The SHA-256 of your PKCE verifier, in base64url.
           pattern: '^[A-Za-z0-9._~-]{43}$'
         state:
           type: string
+          description: A random text that the provider sends back. Compare it when the browser returns.
           pattern: '^[A-Za-z0-9._~-]{1,256}$'
     SsoRedirect:
       type: object
@@ -12151,6 +12741,7 @@ components:
       properties:
         url:
           type: string
+          description: The provider's sign-in page, to which you send the browser.
     SsoFinish:
       type: object
       additionalProperties: false
@@ -12158,14 +12749,16 @@ components:
       properties:
         code:
           type: string
+          description: The authorization code from the provider's redirect.
           minLength: 1
           maxLength: 6000
         codeVerifier:
           type: string
+          description: The PKCE verifier whose hash you sent as `codeChallenge`.
           pattern: '^[A-Za-z0-9._~-]{43,128}$'
         iss:
           type: [string, 'null']
-          description: Required if the provider's redirect has it (RFC 9207).
+          description: The `iss` parameter of the provider's redirect (RFC 9207). It is required if the redirect has it.
           minLength: 1
           maxLength: 2048
     SsoTest:
@@ -12174,24 +12767,29 @@ components:
       properties:
         ok:
           type: boolean
+          description: Whether all checks have passed.
         redirectUri:
           type: [string, 'null']
           description: The URI to register at the provider.
         checks:
           type: array
+          description: The result of each check.
           items:
             type: object
             required: [issuer, check, ok, detail]
             properties:
               issuer:
                 type: string
+                description: The issuer that was tested.
               check:
                 type: string
                 description: '`discovery`, `keys` or `client`; after a problem, also `sign-in`, `userinfo` or `trust`.'
               ok:
                 type: boolean
+                description: Whether the check has passed.
               detail:
                 type: string
+                description: What the check found, for people to read.
         warnings:
           type: array
           description: |
@@ -12211,16 +12809,20 @@ components:
           type: string
         expiresAt:
           $ref: '#/components/schemas/Time'
+          description: When the link stops working.
     KeyProof:
       type: object
       required: [keyId, size, withUses, checkpoint, items, seal]
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key whose history is proved.
         size:
           $ref: '#/components/schemas/Seq'
+          description: The number of events in the checkpoint that the proofs lead to.
         withUses:
           type: boolean
+          description: Whether the proof includes the key's checks.
         checkpoint:
           description: The signed note that all inclusion proofs lead to.
           type: string
@@ -12248,6 +12850,7 @@ components:
           $ref: '#/components/schemas/ProvedEntry'
         seal:
           $ref: '#/components/schemas/KeyProofSeal'
+          description: The event that sealed all key histories, which proves that none of this key's events is missing.
     KeyProofSeal:
       allOf:
         - $ref: '#/components/schemas/ProvedEntry'
@@ -12261,6 +12864,7 @@ components:
               $ref: '#/components/schemas/ProvedEntry'
             atSeq:
               $ref: '#/components/schemas/Seq'
+              description: The newest event that the seal covers.
             keys:
               description: Number of leaves in the tree.
               type: integer
@@ -12278,10 +12882,13 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key whose history is proved.
         size:
           $ref: '#/components/schemas/Seq'
+          description: The number of events in the checkpoint that the proofs lead to.
         page:
           type: integer
+          description: The number of this page, from 1.
           minimum: 1
         previous:
           description: In Base64, the digest of the page before; on page 1, the root of the checkpoint.
@@ -12290,10 +12897,12 @@ components:
           $ref: '#/components/schemas/KeyProofAnchor'
         items:
           type: array
+          description: The key's events on this page, oldest first.
           items:
             $ref: '#/components/schemas/ProvedEntry'
         leases:
           type: array
+          description: The events about the key's quota leases on this page, as in `KeyProof`.
           items:
             $ref: '#/components/schemas/ProvedEntry'
         nextCursor:
@@ -12305,8 +12914,10 @@ components:
       properties:
         withUses:
           type: boolean
+          description: Whether the proof includes the key's checks.
         checkpoint:
           type: string
+          description: The signed note that all inclusion proofs lead to.
         plans:
           description: Each plan that the key's sealed events name. Left out if there is none.
           type: array
@@ -12314,8 +12925,10 @@ components:
             $ref: '#/components/schemas/ProvedPlan'
         removal:
           $ref: '#/components/schemas/ProvedEntry'
+          description: The newest `DetailsRemoved` event, if the proof has checks and a rule has removed old ones.
         seal:
           $ref: '#/components/schemas/KeyProofSeal'
+          description: The event that sealed all key histories, which proves that none of this key's events is missing.
         range:
           description: The proof has only the checks of this range, and the nearest event of checks on each side.
           type: object
@@ -12323,9 +12936,11 @@ components:
           properties:
             since:
               type: [string, 'null']
+              description: The start of the range. Null if it has none.
               format: date-time
             until:
               type: [string, 'null']
+              description: The end of the range, which is exclusive. Null if it has none.
               format: date-time
             horizon:
               description: The first event that the seal doesn't cover.
@@ -12336,12 +12951,14 @@ components:
       properties:
         from:
           $ref: '#/components/schemas/Seq'
+          description: The number of events in the earlier tree.
         to:
           $ref: '#/components/schemas/Seq'
+          description: The number of events in the later tree.
         hashes:
           $ref: '#/components/schemas/ProofHashes'
     ProofHashes:
-      description: In Base64, from the leaf to the root.
+      description: The hashes of the Merkle proof in Base64, from the leaf to the root.
       type: array
       maxItems: 63
       items:
@@ -12352,15 +12969,16 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key that had access.
         name:
           type: [string, 'null']
-          description: As of that time; null if it had none, or if it was erased.
+          description: The key's name at that time. Null if it had none, or if it was erased.
         owner:
           type: [string, 'null']
-          description: As of that time; null if it had none, or if it was erased.
+          description: The key's owner at that time. Null if it had none, or if it was erased.
         hint:
           type: [string, 'null']
-          description: Of the newest token, as of that time.
+          description: The hint of the key's newest token at that time.
         scope:
           type: [string, 'null']
           description: |
@@ -12389,8 +13007,13 @@ components:
         from:
           description: 'With `since` or `until`: start of the access, within that range.'
           $ref: '#/components/schemas/Time'
+        notBefore:
+          description: 'With `includePending`: present if the key is not valid yet. Its access begins at this time.'
+          $ref: '#/components/schemas/Time'
         to:
-          description: 'With `since` or `until`: end of the access, exclusive.'
+          description: |
+            With `since` or `until`: the end of the access within that range, exclusive. If the access lasted to the
+            end of the range, this is the end of the range, and the key may still work.
           $ref: '#/components/schemas/Time'
         kind:
           type: string
@@ -12402,8 +13025,10 @@ components:
           properties:
             id:
               $ref: '#/components/schemas/KeyId'
+              description: Its ID.
             name:
               type: [string, 'null']
+              description: Its name. Null if it was erased.
         boundTo:
           description: Present if it could act only in these workspaces.
           type: array
@@ -12434,18 +13059,27 @@ components:
           description: For a rule, the issuer and the claims that it requires.
         reason:
           type: [string, 'null']
+          description: The reason given for that event. Null if there was none, or if it was erased.
         scope:
           $ref: '#/components/schemas/Scope'
+          description: The scope that grants access.
         sinceSeq:
           $ref: '#/components/schemas/Seq'
+          description: The event that granted the access.
         since:
           $ref: '#/components/schemas/Time'
+          description: The time of that event.
         actor:
           $ref: '#/components/schemas/Actor'
+          description: Who caused that event.
         from:
           $ref: '#/components/schemas/Time'
+          description: |
+            With `since` or `until`: the start of the access, within that range.
         to:
           $ref: '#/components/schemas/Time'
+          description: |
+            With `since` or `until`: the end of the access, which is exclusive.
         boundTo:
           description: Present if it could act only in these workspaces.
           type: array
@@ -12461,13 +13095,16 @@ components:
           $ref: '#/components/schemas/AccessDoubt'
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key that is explained.
         at:
           $ref: '#/components/schemas/Time'
+          description: The time for which the rules were evaluated.
         asOf:
           $ref: '#/components/schemas/Seq'
+          description: The newest event that the explanation takes into account.
         secretVersion:
           type: integer
-          description: Version of the key's secret.
+          description: The version of the token that is explained, as in the key's `secrets`.
         code:
           type: string
           description: The expected result of a check, as far as the ledger shows.
@@ -12478,6 +13115,7 @@ components:
             type: string
         rules:
           type: array
+          description: The rules, in the order in which a check evaluates them.
           items:
             type: object
             required: [rule, result, detail, event]
@@ -12529,39 +13167,48 @@ components:
                     properties:
                       seq:
                         $ref: '#/components/schemas/Seq'
+                        description: The event's number.
                       type:
                         type: string
+                        description: The event's type, such as `KeySuspended`.
                       time:
                         $ref: '#/components/schemas/Time'
+                        description: When the event was recorded.
                       actor:
                         $ref: '#/components/schemas/Actor'
+                        description: Who caused the event.
                       reason:
                         type: [string, 'null']
+                        description: The reason given for it. Null if there was none, or if it was erased.
                       inPortal:
                         type: boolean
                         description: Present if a customer acted in the portal. Then `reason` begins with their name.
                   - type: 'null'
         decidedBy:
           type: [string, 'null']
-          description: The rule that denied the check.
+          description: The rule that denies the check. Null if none does.
     Actor:
       type: object
+      description: Who caused an event.
       required: [kind, id, address]
       properties:
         kind:
           type: string
           description: |
-            In `RequestAnswered`, `admin_key` stands for any key of this ledger, and `anonymous` for any other caller.
+            `system` is the server itself, and `admin_key` an administrator. In `RequestAnswered`, `admin_key` stands
+            for any key of this ledger, and `anonymous` for any other caller.
           enum: [system, admin_key, anonymous]
         identity:
-          description: Omitted unless a person or workload acted.
+          description: The person or workload that acted. Omitted if neither did.
           $ref: '#/components/schemas/Identity'
         id:
+          description: The ID of the key that acted. Null if no key did.
           oneOf:
             - $ref: '#/components/schemas/KeyId'
             - type: 'null'
         address:
           type: [string, 'null']
+          description: The IP address that the request came from. Null if it is unknown, or was erased.
     ExportedEvent:
       description: An OCSF document, a CloudEvent, an event without personal data, or a progress line.
       anyOf:
@@ -12571,18 +13218,21 @@ components:
           properties:
             class_uid:
               type: integer
+              description: The OCSF class of the event. Present with `format=ocsf`.
         - type: object
           required: [specversion]
           additionalProperties: true
           properties:
             specversion:
               type: string
+              description: The version of CloudEvents. Present with `format=cloudevents`.
         - type: object
           required: [redacted]
           additionalProperties: true
           properties:
             redacted:
               type: boolean
+              description: True if personal data was left out, as with `personal=false`.
         - type: object
           required: [progress]
           additionalProperties: true
@@ -12591,12 +13241,17 @@ components:
               $ref: '#/components/schemas/ExportProgress'
     ExportProgress:
       type: object
+      description: |
+        How far the stream has come, with `progress=true`. `next` is the `from` with which to resume, `previousHash`
+        is the `leafHash` of the event before it, and `detailsFrom` is the event from which on retention has removed
+        nothing.
     ExportedEventPage:
       type: object
       required: [items, nextCursor]
       properties:
         items:
           type: array
+          description: The events on this page.
           items:
             $ref: '#/components/schemas/ExportedEvent'
         nextCursor:
@@ -12607,6 +13262,7 @@ components:
       properties:
         items:
           type: array
+          description: The events on this page.
           items:
             $ref: '#/components/schemas/Event'
         nextCursor:
@@ -12619,29 +13275,37 @@ components:
         token:
           type: string
           description: |
-            Surrounding spaces, tabs and line breaks are ignored. If the text does not have the format of a
-            token, the result is `malformed`; with `answer`, an empty text is `missing`.
+            The token that your client sent. Surrounding spaces, tabs and line breaks are ignored. If the text does
+            not have the format of a token, the result is `malformed`. With `answer`, an empty text is `missing`.
         workspace:
-          description: Workspace that the key must belong to.
+          description: |
+            The workspace that the key must belong to. Always send it, because keys of every workspace are valid
+            without it.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
         environment:
+          description: The environment that the key must belong to, such as `live`. Without it, test keys are valid too.
           oneOf:
             - $ref: '#/components/schemas/Name'
             - type: 'null'
         scopes:
-          description: All of them are required.
+          description: The scopes that the request needs. The key must have all of them.
           oneOf:
             - $ref: '#/components/schemas/Scopes'
             - type: 'null'
         resource:
+          description: |
+            The object that the request is for. A key that is bound to another resource is denied with
+            `wrong_resource`.
           oneOf:
             - $ref: '#/components/schemas/Resource'
             - type: 'null'
         ip:
           type: [string, 'null']
-          description: 'Address of the client, with or without a port: `192.0.2.7`, `[2001:db8::1]:443`.'
+          description: |
+            The client's IP address, with or without a port: `192.0.2.7`, `[2001:db8::1]:443`. Keys with `allowedIps`
+            need it.
           examples: [192.0.2.7]
         origin:
           type: [string, 'null']
@@ -12652,20 +13316,26 @@ components:
           x-omitempty: true
         answer:
           type: [boolean, 'null']
-          description: 'Add `answer`, `name` and `expiresAt` to the response. Default: false.'
+          description: |
+            If true, the response also has `answer`, with what to send to your client, and the key's `name` and
+            `expiresAt`. Default: false.
           x-omitempty: true
         cost:
           type: [integer, 'null']
-          description: 'Units to add to the usage, and to take from a quota. Default: 1.'
+          description: |
+            The units that this check adds to the usage, and takes from a quota. Default: 1.
           minimum: 0
           maximum: 1000000000
         durable:
           type: [boolean, 'null']
-          description: 'Record the check in the ledger before the response. A denial waits at most 1.5 s for that. Default: false.'
+          description: |
+            If true, the check is recorded in the ledger before the response, so that a crash can't lose it. A denial
+            waits at most 1.5 seconds for that. Default: false.
         meters:
           description: |
-            Units to count on meters of the workspace. An unknown meter gets 400, and so do more than 8, including
-            those of `scopes`. With 0 units, the check is denied only while the meter is in debt.
+            The units to count on each of the workspace's meters, such as `{"emails": 3}`. An unknown meter gets 400,
+            and so do more than 8, including the meters that `scopes` select. With 0 units, the check is denied only
+            while the meter is in debt.
           $ref: '#/components/schemas/MeterUnits'
           x-omitempty: true
     VerifyBatch:
@@ -12675,6 +13345,7 @@ components:
       properties:
         checks:
           type: array
+          description: The checks, each like the body of a request to `/v1/verify`.
           minItems: 1
           maxItems: 256
           items:
@@ -12706,29 +13377,43 @@ components:
           additionalProperties: true
     VerifyAllowed:
       type: object
+      description: The result of a check that was allowed.
       required: [valid, code, keyId, workspace, environment, owner, scopes, metadata, rateLimit, quota]
       properties:
         valid:
           type: boolean
+          description: Always true. Serve the request.
           const: true
         code:
           type: string
+          description: Always `valid`.
           const: valid
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key that the token belongs to.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the key's workspace.
         environment:
           $ref: '#/components/schemas/Name'
+          description: The key's environment, such as `live`.
         owner:
           type: [string, 'null']
+          description: |
+            Your own ID of the person or company that holds the key. Null if it has none, if it was erased, or if it
+            is not disclosed to the light edge that answers.
         scopes:
           $ref: '#/components/schemas/Scopes'
+          description: The key's scopes, without those that its plan, its resource or a derived token withholds.
         metadata:
           $ref: '#/components/schemas/Metadata'
+          description: The data that you have stored with the key. Null if there is none.
         rateLimit:
           $ref: '#/components/schemas/RateLimitState'
+          description: What is left of the key's rate limit after this check. Null if it has none.
         quota:
+          description: |
+            What is left of the key's quota after this check. Null if it has none. A customer's quota is in `account`.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
@@ -12736,10 +13421,10 @@ components:
           $ref: '#/components/schemas/AccountLimits'
         name:
           type: [string, 'null']
-          description: Only with `answer`. Null if it was erased.
+          description: The key's name, if the request has `answer`. Null if it was erased.
           x-omitempty: true
         expiresAt:
-          description: Only with `answer`.
+          description: When the key expires, if the request has `answer`. Null if it never does.
           $ref: '#/components/schemas/TimeOrNull'
           x-omitempty: true
         answer:
@@ -12751,8 +13436,9 @@ components:
         receipt:
           type: string
           description: |
-            Only with `X-Keyledger-Receipt`, if the check spent units and its caller sent a key. An edge gives none
-            until it has reached a leader of this version.
+            A receipt with which `/v1/verify:refund` takes this check back. Present if the request has
+            `X-Keyledger-Receipt`, the check spent units, and its caller sent a key. An edge gives none until it has
+            reached a leader of this version.
         namedLimits:
           $ref: '#/components/schemas/NamedLimitStates'
         meters:
@@ -12775,6 +13461,7 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key whose check was taken back.
         refunded:
           type: integer
           format: int64
@@ -12792,38 +13479,46 @@ components:
       properties:
         owner:
           type: [string, 'null']
+          description: Your own ID of the customer.
         plan:
           type: [string, 'null']
           description: The slug of the plan in force.
         metadata:
+          description: The data that you have stored with the customer.
           oneOf:
             - $ref: '#/components/schemas/Metadata'
             - type: 'null'
     VerifyDenied:
       type: object
+      description: The result of a check that was denied.
       required: [valid, code]
       properties:
         valid:
           type: boolean
+          description: Always false. Deny the request.
           const: false
         code:
           $ref: '#/components/schemas/DenialCode'
         keyId:
-          description: Present if the token is known.
+          description: The ID of the key that the token belongs to. Omitted if the token is not known.
           $ref: '#/components/schemas/KeyId'
         missingScopes:
-          description: Present with `insufficient_scope`.
+          description: The required scopes that the key lacks. Present with `insufficient_scope`.
           $ref: '#/components/schemas/Scopes'
         rateLimit:
-          description: Present with `rate_limited` and `quota_exceeded`.
+          description: What is left of the key's rate limit. Present with `rate_limited` and `quota_exceeded`.
           $ref: '#/components/schemas/RateLimitState'
         quota:
-          description: Present with `rate_limited` and `quota_exceeded`.
+          description: |
+            What is left of the key's own quota, or null if it has none. Present with `rate_limited` and
+            `quota_exceeded`.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
         account:
-          description: Present with `rate_limited` and `quota_exceeded`, if the key has an account.
+          description: |
+            The key's account or customer, and what is left of its limits. Present with `rate_limited` and
+            `quota_exceeded`, if the key has an account.
           $ref: '#/components/schemas/AccountLimits'
         exceeded:
           $ref: '#/components/schemas/LimitName'
@@ -12834,16 +13529,17 @@ components:
             mistake is the caller's.
         name:
           type: [string, 'null']
-          description: Only with `answer`, if the token is known. Null if it was erased.
+          description: The key's name, if the request has `answer` and the token is known. Null if it was erased.
           x-omitempty: true
         expiresAt:
-          description: Only with `answer`, if the token is known.
+          description: When the key expires, if the request has `answer` and the token is known. Null if it never does.
           $ref: '#/components/schemas/TimeOrNull'
           x-omitempty: true
         answer:
           $ref: '#/components/schemas/VerifyAnswer'
         customer:
-          description: Present with `rate_limited` and `quota_exceeded`.
+          description: |
+            The customer that the key belongs to. Present with `rate_limited` and `quota_exceeded`, if it has one.
           $ref: '#/components/schemas/CheckedCustomer'
         derived:
           $ref: '#/components/schemas/DerivedToken'
@@ -12852,8 +13548,9 @@ components:
     LimitName:
       type: string
       description: |
-        The limit that denied a check, named as in the `RateLimit` header: the rate limit (`default`) or `quota`
-        of the key, or the rate limit (`account`) or quota (`account-quota`) of its account; or a named limit.
+        The limit that denied the check, named as in the `RateLimit` header. `default` and `quota` are the key's rate
+        limit and quota. `account` and `account-quota` are those of its account or customer. Any other value is the
+        name of a named limit.
       examples: [quota, daily]
     AccountLimits:
       type: object
@@ -12862,9 +13559,12 @@ components:
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the account or customer.
         rateLimit:
           $ref: '#/components/schemas/RateLimitState'
+          description: What is left of the account's rate limit. Null if it has none.
         quota:
+          description: The account's quota, and what is left of it. Null if it has none.
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
@@ -12878,21 +13578,26 @@ components:
       properties:
         status:
           type: integer
+          description: The HTTP status to send to the client.
         headers:
           type: object
+          description: The headers to send to the client, by name.
           additionalProperties:
             type: string
         body:
           type: string
+          description: The body to send to the client. It is empty if the check was allowed.
     RateLimitState:
       type: [object, 'null']
-      description: Null if there is no limit.
+      description: What is left of a rate limit. Null if there is no limit.
       required: [limit, remaining, reset]
       properties:
         limit:
           type: integer
+          description: The number of checks that are allowed in each window.
         remaining:
           type: integer
+          description: The number of checks that are left in the current window.
         reset:
           type: integer
           format: int64
@@ -12900,9 +13605,11 @@ components:
     DenialCode:
       type: string
       description: |
-        The first reason that applies. 401: malformed, unknown, revoked, suspended, pending, expired,
-        wrong_workspace, missing. 403: wrong_environment, ip_not_allowed, origin_not_allowed, wrong_resource,
-        insufficient_scope. 429: rate_limited, quota_exceeded.
+        Why the check was denied. If several reasons apply, this is the first. Each has a status for your client:
+
+        - 401: `malformed`, `unknown`, `revoked`, `suspended`, `pending`, `expired`, `wrong_workspace`, `missing`
+        - 403: `wrong_environment`, `ip_not_allowed`, `origin_not_allowed`, `wrong_resource`, `insufficient_scope`
+        - 429: `rate_limited`, `quota_exceeded`
       enum: [malformed, unknown, revoked, suspended, pending, expired, wrong_workspace, wrong_environment,
              ip_not_allowed, origin_not_allowed, wrong_resource, insufficient_scope, rate_limited,
              quota_exceeded, missing]
@@ -12912,52 +13619,60 @@ components:
       properties:
         active:
           type: boolean
+          description: Whether the token is valid. If it isn't, the response has no other field.
         scope:
           type: string
-          description: Separated by spaces.
+          description: The token's scopes, separated by spaces.
         client_id:
           type: string
           description: The owner, or the key's ID if it has none.
         sub:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key.
         jti:
           type: string
           description: The ID of the key, or of the derived token.
         aud:
           type: string
-          description: The workspace.
+          description: The slug of the key's workspace.
         token_type:
           type: string
+          description: Always `Bearer`.
           const: Bearer
         iat:
           type: integer
+          description: When the token was created, in seconds since the Unix epoch.
           format: int64
         nbf:
           type: integer
+          description: The key's `notBefore`, in seconds since the Unix epoch. Omitted if it has none.
           format: int64
         exp:
           type: integer
+          description: When the token stops working, in seconds since the Unix epoch. Omitted if it has no end.
           format: int64
         environment:
           type: string
+          description: The key's environment, such as `live`.
         name:
           type: [string, 'null']
-          description: Null if it was erased, or is not disclosed to the light edge that answers.
+          description: The key's name. Null if it was erased, or is not disclosed to the light edge that answers.
         customer:
           $ref: '#/components/schemas/CheckedCustomer'
         derived:
           $ref: '#/components/schemas/DerivedToken'
     NodeId:
       type: string
-      description: A 64-bit number, as a string.
+      description: |
+        The ID of a node: a 64-bit number, as a string.
       pattern: ^[1-9][0-9]{0,19}$
     HostAndPort:
       type: string
-      description: Address at which other nodes reach it; an IPv6 address is in brackets.
+      description: The host and port at which other nodes reach the node. An IPv6 address is in brackets.
       examples: ['192.0.2.7:8471', 'node-2.example.com:8471']
     ApiUrl:
       type: string
-      description: http or https URL, with host and port.
+      description: The URL of the node's HTTP API, with `http` or `https`, host and port.
       examples: ['http://192.0.2.7:8470']
     Cluster:
       type: object
@@ -12965,6 +13680,7 @@ components:
       properties:
         clusterId:
           type: string
+          description: The ID that all nodes of this cluster share.
         term:
           type: integer
           description: The current Raft term. Each election starts a new one.
@@ -12980,17 +13696,20 @@ components:
           description: The ID of the leader; null if there is none, or it is not known.
         self:
           $ref: '#/components/schemas/NodeId'
+          description: The ID of the node that answers.
         member:
           type: boolean
           description: False if this node was removed from the cluster. It then has no leader.
         nodes:
           type: array
+          description: The voters and full edges of the cluster. `GET /v1/edges` lists the light edges.
           items:
             type: object
             required: [id, role, edge, api, peer, format, appliedSeq, lagMs, live]
             properties:
               id:
                 $ref: '#/components/schemas/NodeId'
+                description: The node's ID.
               role:
                 type: string
                 description: |
@@ -12999,6 +13718,7 @@ components:
                 enum: [leader, follower, learner]
               edge:
                 type: boolean
+                description: Whether the node is a full edge, which answers checks but never votes.
               api:
                 $ref: '#/components/schemas/ApiUrl'
               peer:
@@ -13050,10 +13770,12 @@ components:
                 properties:
                   freeBytes:
                     type: integer
+                    description: The free space, in bytes.
                     format: int64
                     minimum: 0
                   sizeBytes:
                     type: integer
+                    description: The size of the disk, in bytes.
                     format: int64
                     minimum: 0
                   level:
@@ -13077,6 +13799,7 @@ components:
       properties:
         format:
           type: integer
+          description: The format to move the ledger to.
           minimum: 5
           maximum: 6
         reason:
@@ -13089,6 +13812,7 @@ components:
       properties:
         format:
           type: integer
+          description: The format that the ledger has now.
         since:
           description: When the ledger first had format 5 or a later one.
           $ref: '#/components/schemas/Time'
@@ -13101,6 +13825,7 @@ components:
       properties:
         items:
           type: array
+          description: The workspaces on this page.
           items:
             $ref: '#/components/schemas/Workspace'
         nextCursor:
@@ -13117,18 +13842,21 @@ components:
       properties:
         used:
           type: integer
+          description: The units that are used.
         total:
           type: integer
           description: The limit and the credits.
         percent:
           type: integer
-          description: Rounded down, and 100 if nothing is left.
+          description: The share of `total` that is used, rounded down. It is 100 if nothing is left.
         limitName:
           type: string
           description: Only if the customer's fullest quota is a named one. `total` then includes its overage.
     KeyHealth:
       type: object
-      description: Only with `health=true`, and from findKeys.
+      description: |
+        Whether the key or account needs attention, and why. Present with `health=true`, and in the results of
+        `keys:find`.
       required: [state]
       properties:
         state:
@@ -13153,6 +13881,7 @@ components:
               $ref: '#/components/schemas/DenialCode'
             at:
               $ref: '#/components/schemas/Time'
+              description: When the check was denied.
         account:
           type: object
           description: The key's account. Customers in the portal don't get it.
@@ -13160,6 +13889,7 @@ components:
           properties:
             name:
               type: [string, 'null']
+              description: The account's name. Null if it has none, or if it was erased.
             quota:
               $ref: '#/components/schemas/QuotaShare'
         refusalsUnknown:
@@ -13176,54 +13906,60 @@ components:
       properties:
         total:
           type: integer
+          description: The number of all matches.
         active:
           type: integer
-          description: As with `status=active`.
+          description: The number of matches with the status `active`.
         suspended:
           type: integer
-          description: As with `status=suspended`.
+          description: The number of matches with the status `suspended`.
         expired:
           type: integer
-          description: As with `status=expired`.
+          description: The number of matches with the status `expired`.
         revoked:
           type: integer
-          description: As with `status=revoked`.
+          description: The number of matches with the status `revoked`.
         pending:
           type: integer
-          description: As with `status=pending`.
+          description: The number of matches with the status `pending`.
         refused:
           type: [integer, 'null']
-          description: As with `refused=true`.
+          description: How many were denied recently, as with `refused=true`.
         revokedTried:
           type: [integer, 'null']
-          description: As with `revokedTried=true`.
+          description: How many are revoked but were tried in the last 24 hours, as with `revokedTried=true`.
         neverExpires:
           type: integer
-          description: As with `status=active&neverExpires=true`.
+          description: How many are active and have no expiry, as with `status=active&neverExpires=true`.
         fullAccess:
           type: integer
-          description: As with `status=active&fullAccess=true`.
+          description: How many are active and have every scope, as with `status=active&fullAccess=true`.
         oldSecretInUse:
           type: integer
-          description: As with `status=active&oldSecretInUse=true`.
+          description: |
+            How many are active and have a replaced token in use, as with `status=active&oldSecretInUse=true`.
         unusedFor90d:
           type: integer
-          description: As with `status=active&unusedSince=-90d`.
+          description: How many are active but unused for 90 days, as with `status=active&unusedSince=-90d`.
         notRotatedFor180d:
           type: integer
-          description: As with `status=active&rotatedBefore=-180d`.
+          description: |
+            How many are active with a token older than 180 days, as with `status=active&rotatedBefore=-180d`.
         expiringIn7d:
           type: integer
-          description: As with `status=active&expiresBefore=7d`.
+          description: How many are active and expire within 7 days, as with `status=active&expiresBefore=7d`.
         expiringInUse:
           type: integer
-          description: As with `status=active&expiresBefore=7d&usedSince=-7d`.
+          description: |
+            How many of `expiringIn7d` were used in the last 7 days, as with
+            `status=active&expiresBefore=7d&usedSince=-7d`.
         quotaNear:
           type: integer
-          description: As with `status=active&quotaUsed=80`.
+          description: |
+            How many are active and have used at least 80% of their quota, as with `status=active&quotaUsed=80`.
         quotaUsedUp:
           type: integer
-          description: As with `status=active&quotaUsed=100`.
+          description: How many are active and have used all of their quota, as with `status=active&quotaUsed=100`.
     FindKeysRequest:
       type: object
       additionalProperties: false
@@ -13231,7 +13967,9 @@ components:
       properties:
         texts:
           type: array
-          description: Each is one ID, or contains one token. A text with several known tokens finds nothing.
+          description: |
+            The texts to look up. Each is a key's ID, or contains one token. A text with several known tokens finds
+            nothing.
           minItems: 1
           maxItems: 1000
           items:
@@ -13244,16 +13982,19 @@ components:
       properties:
         items:
           type: array
+          description: One result for each text, in the order of the request.
           items:
             type: object
             required: [key]
             properties:
               key:
+                description: The key that the text names. Null if none was found.
                 oneOf:
                   - $ref: '#/components/schemas/Key'
                   - type: 'null'
               by:
                 type: string
+                description: Whether the key was found by its ID or by a token.
                 enum: [id, token]
     AdoptionRequest:
       type: object
@@ -13285,12 +14026,15 @@ components:
       properties:
         dryRun:
           type: boolean
+          description: Whether this was a dry run, which changed nothing.
         items:
           type: array
+          description: The result for each owner.
           items:
             $ref: '#/components/schemas/AdoptedOwner'
         nextCursor:
           type: [string, 'null']
+          description: Pass this as `cursor` to continue with the next owners. It is null when all are covered.
     AdoptedOwner:
       description: An ambiguous owner has `rule` and `detail`. An adopted one has the limits in force.
       type: object
@@ -13298,16 +14042,21 @@ components:
       properties:
         owner:
           type: string
+          description: The owner, as in their keys.
         result:
           type: string
+          description: |
+            `adopted` owners are now customers, or would be in a dry run. `no_keys` means that there is nothing to
+            adopt, and `ambiguous` that you must first resolve `rule`.
           enum: [adopted, already_customer, no_keys, ambiguous]
         rule:
           type: string
+          description: Why the owner is ambiguous, such as `several_accounts` or `limits_differ`.
         detail:
           description: The reason, and how to resolve it.
           type: string
         keys:
-          description: How many are not revoked.
+          description: The number of the owner's keys that are not revoked.
           type: integer
         warnings:
           description: Present if new keys in the portal lose a restriction, or limits stay on keys.
@@ -13317,21 +14066,27 @@ components:
             enum: [ips_not_inherited, origins_not_inherited, portal_unblocked, keys_keep_limits]
         suspended:
           type: boolean
+          description: Whether the customer is suspended.
         plan:
           type: [string, 'null']
+          description: The slug of the customer's plan. Null if they have none.
         rateLimit:
+          description: The rate limit of all the customer's keys together. Null if there is none.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
         quota:
+          description: The quota that the customer's keys share. Null if there is none.
           oneOf:
             - $ref: '#/components/schemas/Quota'
             - type: 'null'
         remaining:
           type: integer
+          description: The units that are left of that quota.
           format: int64
         credits:
           type: integer
+          description: The customer's unspent credits.
           format: int64
     UpdateKeysRequest:
       type: object
@@ -13341,14 +14096,18 @@ components:
       properties:
         ids:
           type: array
+          description: The IDs of the keys to change.
           minItems: 1
           maxItems: 1000
           items:
             $ref: '#/components/schemas/KeyId'
         suspended:
           type: boolean
+          description: True suspends the keys, and false resumes them.
         expiresAt:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            The new expiry: a time, a date, or a relative time such as `90d`. Null removes the expiry.
           x-omitempty: true
         reason:
           $ref: '#/components/schemas/Reason'
@@ -13365,6 +14124,7 @@ components:
       properties:
         changed:
           type: integer
+          description: The number of keys that were changed.
         unchanged:
           type: array
           description: The keys that were already as requested, or are revoked.
@@ -13376,6 +14136,7 @@ components:
       properties:
         items:
           type: array
+          description: The keys on this page.
           items:
             $ref: '#/components/schemas/Key'
         counts:
@@ -13394,6 +14155,7 @@ components:
       properties:
         items:
           type: array
+          description: The keys to import. Each has the fields of a new key, and the `digest` or `hash` of its token.
           minItems: 1
           maxItems: 10000
           items:
@@ -13435,7 +14197,7 @@ components:
                     $ref: '#/components/schemas/ImportedCustomer'
               - $ref: '#/components/schemas/NewKey'
         dryRun:
-          description: Judges the request in the same way, but creates nothing.
+          description: If true, the request is validated in the same way, but nothing is created.
           type: [boolean, 'null']
         reason:
           $ref: '#/components/schemas/Reason'
@@ -13450,28 +14212,33 @@ components:
       properties:
         name:
           type: [string, 'null']
+          description: The name that people see, such as that of the company.
           minLength: 1
           maxLength: 200
           x-omitempty: true
         plan:
-          description: The default is the workspace's `defaultPlan`.
+          description: |
+            The slug of the customer's plan. Default: the workspace's `defaultPlan`.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
           x-omitempty: true
         billingAnchor:
-          description: A date, such as 2026-03-17. The plan's calendar quota resets on that day of the week, month or year.
+          description: |
+            A date, such as 2026-03-17, that sets when billing periods start. A calendar quota resets on that day of
+            the week, month or year.
           type: [string, 'null']
           examples: ['2026-03-17']
           x-omitempty: true
         quota:
-          description: Overrides the plan's, field by field.
+          description: |
+            The fields in which the customer's quota differs from their plan's, such as `{"limit": 5000}`.
           oneOf:
             - $ref: '#/components/schemas/QuotaPatch'
             - type: 'null'
           x-omitempty: true
         rateLimit:
-          description: Overrides the plan's.
+          description: A rate limit for all the customer's keys together, which overrides their plan's.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
@@ -13487,6 +14254,9 @@ components:
           x-omitempty: true
         expiresAt:
           $ref: '#/components/schemas/TimeToSet'
+          description: |
+            When the customer's keys stop working, as at the end of a trial: a time, a date, or a relative time such
+            as `14d`. Null means never.
           x-omitempty: true
         remaining:
           description: The units that are left of a new customer's quota. The rest is on no statement.
@@ -13517,18 +14287,20 @@ components:
           type: string
         items:
           type: array
+          description: The new keys, in the order of the request.
           items:
             type: object
             required: [id, digest]
             properties:
               id:
                 $ref: '#/components/schemas/KeyId'
+                description: The ID of the new key.
               digest:
                 $ref: '#/components/schemas/Digest'
               fullAccess:
                 type: boolean
                 const: true
-                description: As in `KeyAndToken`.
+                description: Present, and true, only if the key has full access because its list of scopes is empty.
     RevokeKeysRequest:
       type: object
       description: Needs either `owner` or `ids`.
@@ -13536,10 +14308,12 @@ components:
       properties:
         owner:
           type: [string, 'null']
+          description: Revoke all keys of this owner in the workspace.
           minLength: 1
           maxLength: 200
         ids:
           type: [array, 'null']
+          description: Revoke the keys with these IDs.
           minItems: 1
           maxItems: 10000
           items:
@@ -13592,22 +14366,28 @@ components:
             $ref: '#/components/schemas/KeyId'
         items:
           type: array
+          description: The keys that this request revoked.
           items:
             type: object
             required: [id, status, name, owner, lastUsedAt, usesLast24h]
             properties:
               id:
                 $ref: '#/components/schemas/KeyId'
+                description: The key's ID.
               status:
                 $ref: '#/components/schemas/KeyStatus'
               name:
                 type: [string, 'null']
+                description: The key's name. Null if it was erased.
               owner:
                 type: [string, 'null']
+                description: The key's owner. Null if it has none, or if it was erased.
               lastUsedAt:
                 $ref: '#/components/schemas/TimeOrNull'
+                description: The time of the key's newest allowed check. Null if there was none.
               usesLast24h:
                 $ref: '#/components/schemas/UsageCounts'
+                description: The key's checks in the last 24 hours, which show whether somebody still depends on it.
     RevokeTokensRequest:
       type: object
       description: Needs either `tokens` or `digests`.
@@ -13624,6 +14404,7 @@ components:
             maxLength: 8192
         digests:
           type: [array, 'null']
+          description: The digests of the tokens, if you don't want to send the tokens themselves.
           minItems: 1
           maxItems: 10000
           items:
@@ -13680,6 +14461,7 @@ components:
                 items:
                   $ref: '#/components/schemas/KeyId'
               keyId:
+                description: The key that the token belongs to. Null if it is not known.
                 oneOf:
                   - $ref: '#/components/schemas/KeyId'
                   - type: 'null'
@@ -13699,10 +14481,11 @@ components:
                   nothing was changed.
                 enum: [key, token, null]
               lastUsedAt:
-                description: Null if the token matches no key.
+                description: |
+                  The time of the key's newest allowed check. Null if there was none, or if the token matches no key.
                 $ref: '#/components/schemas/TimeOrNull'
               usesLast24h:
-                description: Null if the token matches no key.
+                description: The key's checks in the last 24 hours. Null if the token matches no key.
                 $ref: '#/components/schemas/UsageCounts'
     FindTokensRequest:
       type: object
@@ -13720,6 +14503,7 @@ components:
             maxLength: 8192
         digests:
           type: [array, 'null']
+          description: The digests of the tokens, if you don't want to send the tokens themselves.
           minItems: 1
           maxItems: 10000
           items:
@@ -13772,7 +14556,7 @@ components:
                 items:
                   $ref: '#/components/schemas/KeyId'
               key:
-                description: Null if no key that the caller can see has this token.
+                description: The key that the token belongs to. Null if no key that the caller can see has this token.
                 oneOf:
                   - $ref: '#/components/schemas/Key'
                   - type: 'null'
@@ -13788,7 +14572,7 @@ components:
                 description: State of the token itself, if its key is known. A token that was replaced is `revoked`.
                 $ref: '#/components/schemas/KeyStatus'
               usesLast24h:
-                description: Null if the token matches no key.
+                description: The key's checks in the last 24 hours. Null if the token matches no key.
                 $ref: '#/components/schemas/UsageCounts'
     ReportLeaksRequest:
       type: object
@@ -13797,6 +14581,7 @@ components:
       properties:
         items:
           type: array
+          description: The leaks that were found.
           minItems: 1
           maxItems: 10000
           items:
@@ -13854,6 +14639,7 @@ components:
           items:
             $ref: '#/components/schemas/KeyId'
         keyId:
+          description: The key that the token belongs to. Null if it is not known.
           oneOf:
             - $ref: '#/components/schemas/KeyId'
             - type: 'null'
@@ -13876,6 +14662,7 @@ components:
       properties:
         token:
           type: string
+          description: The text that GitHub has found.
         type:
           type: string
           description: The name under which the token format is registered with GitHub.
@@ -13905,6 +14692,7 @@ components:
           description: The `type` in the report.
         label:
           type: string
+          description: Whether the text is a real token (`true_positive`) or not (`false_positive`).
           enum: [true_positive, false_positive]
     RevocationRequest:
       type: object
@@ -13913,16 +14701,19 @@ components:
       properties:
         token:
           type: string
+          description: The token to revoke.
           minLength: 1
         token_type_hint:
           type: string
+          description: Accepted because the RFC defines it, and ignored.
     DerivedTokenSettings:
       type: object
       additionalProperties: false
       required: [maxLifetime]
       properties:
         maxLifetime:
-          description: From `1s` to `24h`. It also applies to tokens that were issued earlier.
+          description: |
+            How long a derived token can last, from `1s` to `24h`. It also applies to tokens that were issued earlier.
           $ref: '#/components/schemas/Duration'
     DerivedToken:
       type: object
@@ -13931,19 +14722,23 @@ components:
       properties:
         id:
           type: string
-          description: The token's `jti`.
+          description: The derived token's ID, which is its `jti` claim.
         expiresAt:
           $ref: '#/components/schemas/Time'
+          description: When the derived token expires.
     LeakedDerivedToken:
       type: object
       required: [id, expiresAt, keyId]
       properties:
         id:
           type: string
+          description: The derived token's ID, which is its `jti` claim.
         expiresAt:
           $ref: '#/components/schemas/Time'
+          description: When the derived token expires.
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key from which it was derived.
     TokenRequest:
       type: object
       required: [grant_type]
@@ -13984,16 +14779,19 @@ components:
       properties:
         access_token:
           type: string
+          description: The derived token, or the token of the workload's session.
         token_type:
           type: string
           description: Always `Bearer`.
         issued_token_type:
           type: string
-          description: Only for a token exchange.
+          description: The type of the new token (RFC 8693). Only a token exchange returns it.
         scope:
           type: string
+          description: The token's scopes, separated by spaces.
         expires_in:
           type: integer
+          description: The number of seconds until the token expires.
           format: int64
     TokenError:
       type: object
@@ -14002,30 +14800,40 @@ components:
       properties:
         error:
           type: string
+          description: The OAuth error code, such as `invalid_client` or `invalid_scope`.
         error_description:
           type: string
+          description: A message for people.
     OAuthMetadata:
       type: object
       required: [issuer, token_endpoint, jwks_uri]
       properties:
         issuer:
           type: string
+          description: The URL of this service, which is also the `iss` claim of derived tokens.
         token_endpoint:
           type: string
+          description: The URL of `/v1/token`.
         jwks_uri:
           type: string
+          description: The URL of the public key that verifies derived tokens.
         introspection_endpoint:
           type: string
+          description: The URL of `/v1/introspect`.
         grant_types_supported:
           type: array
+          description: |
+            The grants that `/v1/token` accepts: client credentials and token exchange.
           items:
             type: string
         response_types_supported:
           type: array
+          description: Always `["none"]`. The RFC requires this list, but the server has no authorization endpoint.
           items:
             type: string
         token_endpoint_auth_methods_supported:
           type: array
+          description: The ways in which a client can authenticate at `/v1/token`.
           items:
             type: string
     TokenKeys:
@@ -14034,22 +14842,29 @@ components:
       properties:
         keys:
           type: array
+          description: The public keys that verify derived tokens, as JSON Web Keys.
           items:
             type: object
             required: [kty, crv, use, alg, kid, x]
             properties:
               kty:
                 type: string
+                description: The key type, which is `OKP`.
               crv:
                 type: string
+                description: The curve, which is `Ed25519`.
               use:
                 type: string
+                description: What the key is for, which is `sig`.
               alg:
                 type: string
+                description: The algorithm, which is `EdDSA`.
               kid:
                 type: string
+                description: The ID by which the header of a derived token names this key.
               x:
                 type: string
+                description: The public key, in base64url.
     OAuthError:
       type: object
       description: RFC 6749, section 5.2.
@@ -14063,12 +14878,15 @@ components:
           enum: [invalid_request, unsupported_token_type]
         error_description:
           type: string
+          description: A message for people.
     ReviewId:
       type: string
+      description: The ID of an access review.
       pattern: ^rev_[0-7][0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{25}$
       examples: [rev_01ARZ3NDEKTSV4RRFFQ69G5FAV]
     ReviewStatus:
       type: string
+      description: A review is `open` until somebody signs it off (`signed`) or closes it without signing (`cancelled`).
       enum: [open, signed, cancelled]
     ReviewParty:
       description: The person, workload or key that acted.
@@ -14077,30 +14895,37 @@ components:
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key, person or workload.
         kind:
           type: string
+          description: Whether an administrator key, a person or a workload acted.
           enum: [key, person, workload]
         name:
           description: It is null for a key, and after an erasure.
           type: [string, 'null']
     ReviewCounts:
       type: object
+      description: How far the review has come.
       required: [total, pending, kept, revoked, alreadyRevoked]
       properties:
         total:
           type: integer
+          description: The number of keys in the review.
           format: int64
           minimum: 0
         pending:
           type: integer
+          description: The number of keys that still need a decision.
           format: int64
           minimum: 0
         kept:
           type: integer
+          description: The number of keys that a reviewer has kept.
           format: int64
           minimum: 0
         revoked:
           type: integer
+          description: The number of keys that a reviewer has revoked.
           format: int64
           minimum: 0
         alreadyRevoked:
@@ -14117,14 +14942,19 @@ components:
           $ref: '#/components/schemas/ReviewId'
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace whose keys are reviewed.
         name:
           type: string
+          description: The review's name.
         environment:
           type: [string, 'null']
+          description: The environment to which the review is limited. Null if it covers all.
         scope:
           type: [string, 'null']
+          description: The scope that a key must have to be in the review. Null if it covers all keys.
         dueAt:
           $ref: '#/components/schemas/Time'
+          description: When the review should be finished.
         asOf:
           description: The list has the keys that matched after this event.
           $ref: '#/components/schemas/Seq'
@@ -14135,15 +14965,20 @@ components:
           $ref: '#/components/schemas/ReviewStatus'
         overdue:
           type: boolean
+          description: Whether the review is still open after `dueAt`.
         counts:
           $ref: '#/components/schemas/ReviewCounts'
         openedAt:
           $ref: '#/components/schemas/Time'
+          description: When the review was opened.
         openedBy:
           $ref: '#/components/schemas/ReviewParty'
+          description: Who opened the review.
         closedAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the review was signed or cancelled. Null while it is open.
         closedBy:
+          description: Who signed or cancelled the review. Null while it is open.
           oneOf:
             - $ref: '#/components/schemas/ReviewParty'
             - type: 'null'
@@ -14172,20 +15007,25 @@ components:
           type: string
         claims:
           type: array
+          description: For a sign-on rule, the claims that it requires, each as `NAME=VALUE`.
           items:
             type: string
         scopes:
           type: array
+          description: For a sign-on rule, the scopes that it grants.
           items:
             type: string
         workspace:
           type: [string, 'null']
+          description: For a sign-on rule, the only workspace that it gives access to. Null means all.
         workspaces:
           type: array
+          description: For an edge group, the workspaces whose keys its edges get.
           items:
             type: string
         disclose:
           type: array
+          description: For an edge group, the personal values of keys that its edges get.
           items:
             type: string
     ReviewGrant:
@@ -14194,6 +15034,7 @@ components:
       properties:
         scopes:
           type: array
+          description: The scopes that are granted.
           items:
             type: string
         workspace:
@@ -14208,6 +15049,7 @@ components:
       properties:
         items:
           type: array
+          description: The reviews on this page.
           items:
             $ref: '#/components/schemas/Review'
         nextCursor:
@@ -14220,31 +15062,42 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key, person or workload.
         kind:
           type: string
+          description: Whether the item is a key with a token, a person or a workload.
           enum: [key, person, workload]
         name:
           type: [string, 'null']
+          description: The key's name. Null if it was erased.
         owner:
           type: [string, 'null']
+          description: The key's owner. Null if it has none, or if it was erased.
         environment:
           $ref: '#/components/schemas/Name'
+          description: The key's environment.
         scopes:
           type: array
+          description: The key's own scopes.
           items:
             $ref: '#/components/schemas/Scope'
         expiresAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the key expires. Null if it never does.
         resource:
+          description: The only resource for which the key works. Null if it works for all.
           oneOf:
             - $ref: '#/components/schemas/Resource'
             - type: 'null'
         createdAt:
           $ref: '#/components/schemas/Time'
+          description: When the key was created.
         hint:
           type: [string, 'null']
+          description: The hint of the key's newest token. Null if it has none.
         status:
           $ref: '#/components/schemas/KeyStatus'
+          description: The key's status now.
         revision:
           description: The revision that was decided on, or else the current one.
           type: integer
@@ -14270,36 +15123,46 @@ components:
           minimum: 1
         currentRevision:
           type: integer
+          description: The key's revision now. Send it as `revision` with your decision.
           format: int64
           minimum: 1
         lastUsedAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: The time of the key's newest allowed check. Null if there was none.
         lastLimitedAt:
           description: >-
             The last check since `lastUsedAt` that only a rate limit or quota denied. If only its day
             is known, the latest possible time.
           $ref: '#/components/schemas/Time'
         createdBy:
+          description: Who created the key.
           oneOf:
             - $ref: '#/components/schemas/ReviewParty'
             - type: 'null'
         decision:
           type: [string, 'null']
+          description: |
+            What was decided, or null while the key needs a decision. `already_revoked` means that it was revoked
+            outside the review.
           enum: [keep, revoke, already_revoked, null]
         decidedBy:
+          description: Who made the decision. Null while there is none.
           oneOf:
             - $ref: '#/components/schemas/ReviewParty'
             - type: 'null'
         decidedAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the decision was made. Null while there is none.
         reason:
           type: [string, 'null']
+          description: The reason given for the decision. Null if there was none, or if it was erased.
     ReviewItemPage:
       type: object
       required: [items, nextCursor]
       properties:
         items:
           type: array
+          description: The keys on this page.
           items:
             $ref: '#/components/schemas/ReviewItem'
         nextCursor:
@@ -14310,10 +15173,13 @@ components:
       properties:
         items:
           type: array
+          description: The events on this page, each with its inclusion proof.
           items:
             $ref: '#/components/schemas/ProvedEntry'
         size:
           $ref: '#/components/schemas/Seq'
+          description: |
+            The number of events in the checkpoint that the proofs lead to. Pass it as `size` for the next pages.
         nextCursor:
           $ref: '#/components/schemas/NextCursor'
     OpenReviewRequest:
@@ -14322,17 +15188,20 @@ components:
       additionalProperties: false
       properties:
         name:
-          description: It can never be erased.
+          description: A name for the review, such as `Q1 2027`. It can never be erased, so leave personal data out.
           type: string
           minLength: 1
           maxLength: 200
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace whose keys are to be reviewed.
         dueAt:
-          description: A time in the future, such as 2027-03-31 or +14d.
+          description: |
+            When the review should be finished: a time in the future, such as 2027-03-31 or +14d.
           type: string
           examples: ['+14d']
         environment:
+          description: Only the keys of this environment.
           oneOf:
             - $ref: '#/components/schemas/Name'
             - type: 'null'
@@ -14352,6 +15221,7 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key that the decision is about.
         revision:
           description: The revision that the reviewer saw.
           type: integer
@@ -14359,6 +15229,7 @@ components:
           minimum: 1
         decision:
           type: string
+          description: Whether the key stays as it is, or is revoked permanently.
           enum: [keep, revoke]
     DecideReviewRequest:
       type: object
@@ -14367,6 +15238,7 @@ components:
       properties:
         items:
           type: array
+          description: The decisions, one for each key.
           minItems: 1
           maxItems: 500
           items:
@@ -14381,9 +15253,9 @@ components:
       properties:
         rulesAsOf:
           description: |
-            That of the review. It is needed to sign for rules that were widened after the opening. If it is missing
-            or outdated, the answer is then `rules_widened`; on a ledger that took format 5 by default, the signature
-            succeeds and covers no rules, as in older formats.
+            The review's `rulesAsOf`, as the signer saw it. It is needed if rules were widened after the review was
+            opened: if it is then missing or outdated, the request is rejected with `rules_widened`. On a ledger that
+            took format 5 by default, the signature succeeds instead and covers no rules, as in older formats.
           type: [integer, 'null']
           format: int64
           minimum: 0
@@ -14397,36 +15269,47 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [review.overdue]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/ReviewOverdueNoticeData'
     ReviewOverdueNoticeData:
       type: object
+      description: The review that is overdue.
       required: [reviewId, dueAt, url]
       properties:
         reviewId:
           $ref: '#/components/schemas/ReviewId'
         dueAt:
           $ref: '#/components/schemas/Time'
+          description: When the review should have been finished.
         url:
           type: string
+          description: The path of the review in this API.
     EdgeGroupId:
       type: string
+      description: The ID of an edge group.
       pattern: ^eg_[0-7][0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{25}$
       examples: [eg_01ARZ3NDEKTSV4RRFFQ69G5FAV]
     EdgeId:
       type: string
-      description: It is derived from the edge's public key, and is the `node` of its `KeysUsed` and `UsageGap`.
+      description: |
+        The ID of a light edge. It is derived from the edge's public key, and is the `node` of its `KeysUsed` and
+        `UsageGap` events.
       pattern: ^[0-9]{16}$
       examples: ['5629499534213120']
     EdgeGroupName:
       type: string
+      description: The name of the edge group, which is unique in the ledger.
       pattern: ^[A-Za-z0-9._-]{1,64}$
     EdgeWorkspaces:
       type: array
@@ -14472,20 +15355,22 @@ components:
         revision:
           type: [integer, 'null']
           minimum: 0
-          description: Works like `If-Match`.
+          description: |
+            The revision that you read. If the record has changed since, the response is 412 and nothing is changed,
+            as with `If-Match`.
           x-omitempty: true
         id:
-          description: Ignored.
+          description: This field is ignored, so that you can send back what you read.
         tokenId:
-          description: Ignored.
+          description: This field is ignored, so that you can send back what you read.
         olderToken:
-          description: Ignored.
+          description: This field is ignored, so that you can send back what you read.
         edges:
-          description: Ignored.
+          description: This field is ignored, so that you can send back what you read.
         createdAt:
-          description: Ignored.
+          description: This field is ignored, so that you can send back what you read.
         changedAt:
-          description: Ignored.
+          description: This field is ignored, so that you can send back what you read.
         reason:
           $ref: '#/components/schemas/Reason'
           x-omitempty: true
@@ -14517,7 +15402,9 @@ components:
           $ref: '#/components/schemas/Disclosed'
         token:
           type: [string, 'null']
-          description: Only a creation or a rotation returns it. It is null if the request was a repeat.
+          description: |
+            The token with which the group's edges connect. Only a creation or a rotation returns it. It is null if
+            the request was a repeat.
         tokenId:
           type: string
           description: The first 12 hexadecimal digits of the token's SHA-256; all zeros if a leak report ended it.
@@ -14528,14 +15415,19 @@ components:
           properties:
             id:
               type: string
+              description: The `tokenId` that this token had.
             validUntil:
               $ref: '#/components/schemas/Time'
+              description: When this token stopped or will stop working.
         revision:
           type: integer
+          description: The number of changes to the group. Send it in `If-Match` to change only this version.
         createdAt:
           $ref: '#/components/schemas/Time'
+          description: When the group was created.
         changedAt:
           $ref: '#/components/schemas/Time'
+          description: When the group was last changed.
         edges:
           type: integer
           description: How many of its edges are running.
@@ -14545,6 +15437,7 @@ components:
       properties:
         items:
           type: array
+          description: All edge groups, oldest first.
           items:
             $ref: '#/components/schemas/EdgeGroup'
     Edge:
@@ -14557,6 +15450,7 @@ components:
           $ref: '#/components/schemas/EdgeId'
         name:
           type: [string, 'null']
+          description: The name that the edge has given itself. Null if it has none.
         group:
           $ref: '#/components/schemas/EdgeGroupName'
         groupId:
@@ -14566,11 +15460,13 @@ components:
           description: The number of this run.
         version:
           type: string
+          description: The version of the edge's program.
         ledgerFormat:
           type: integer
           description: The newest ledger format that it reads.
         startedAt:
           $ref: '#/components/schemas/Time'
+          description: When this run began.
         lastReport:
           type: integer
           description: The number of this run's newest usage report in the ledger, or 0.
@@ -14579,6 +15475,8 @@ components:
           description: True if it enforces restrictions that the ledger lost in a restore. Omitted otherwise.
         reportedUntil:
           $ref: '#/components/schemas/Time'
+          description: |
+            The end of the period that this run's newest usage report covers, or the run's start if it has sent none.
         state:
           type: [string, 'null']
           enum: [current, slow, silent, null]
@@ -14594,6 +15492,7 @@ components:
           description: How long ago it last asked for a lease.
         roundTripMs:
           type: [integer, 'null']
+          description: The round-trip time to the leader that the edge has measured, in milliseconds.
         reportLagMs:
           type: [integer, 'null']
           description: The ledger has all of its checks that are older than this.
@@ -14606,19 +15505,21 @@ components:
       properties:
         items:
           type: array
+          description: The running edges, by group.
           items:
             $ref: '#/components/schemas/Edge'
     WebhookId:
       type: string
       description: |
-        `wh_` and a UUIDv7 as 26 characters of Crockford's Base32.
+        The ID of a webhook: `wh_` and a UUIDv7 as 26 characters of Crockford's Base32.
       pattern: ^wh_[0-7][0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{25}$
       examples: [wh_01ARZ3NDEKTSV4RRFFQ69G5FAV]
     WebhookUrl:
       type: string
       description: |
-        An `https` URL in ASCII, without a user name or a fragment. `http` is only for the networks in the
-        server's setting `notices.allowed_networks`. The port must be 443, 80 with `http`, or at least 1024.
+        Where notices are sent. An `https` URL in ASCII, without a user name or a fragment. `http` is only for the
+        networks in the server's setting `notices.allowed_networks`. The port must be 443, 80 with `http`, or at least
+        1024.
       minLength: 1
       maxLength: 2000
     NoticeType:
@@ -14646,7 +15547,9 @@ components:
         minLength: 1
     WebhookName:
       type: [string, 'null']
-      description: Unique in the ledger (409 `webhook_name_taken`). It can't be erased. Needs ledger format 4.
+      description: |
+        A name for the webhook, which must be unique in the ledger (409 `webhook_name_taken`). It can't be erased.
+        Needs ledger format 4.
       pattern: '^[A-Za-z0-9._-]{1,64}$'
     WebhookComparison:
       type: object
@@ -14654,19 +15557,23 @@ components:
       properties:
         sameUrl:
           type: boolean
+          description: Whether the webhook has the URL in the request.
         same:
           type: boolean
           description: The URL is the same, and so are `headers` and `basicAuth`, if the request has either.
     WebhookBasicAuth:
       type: [object, 'null']
-      description: Becomes the header `Authorization`. The user name can't contain a colon.
+      description: |
+        Credentials for HTTP Basic authentication at your receiver, which are sent in the header `Authorization`.
       required: [username, password]
       additionalProperties: false
       properties:
         username:
           type: string
+          description: The user name, which can't contain a colon.
         password:
           type: string
+          description: The password. It is never shown again.
     RotateWebhookRequest:
       type: object
       additionalProperties: false
@@ -14689,7 +15596,9 @@ components:
         url:
           $ref: '#/components/schemas/WebhookUrl'
         workspace:
-          description: 'Default: the workspace that the caller is bound to, or else all, including `system`.'
+          description: |
+            The only workspace whose notices are sent. Default: the workspace that the caller is bound to, or else
+            all, including `system`.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
@@ -14700,7 +15609,9 @@ components:
           $ref: '#/components/schemas/WebhookBasicAuth'
           x-omitempty: true
         types:
-          description: 'Default: all types that exist now.'
+          description: |
+            The notices to send. Null, the default, means all `api_key.*` types that exist now. Naming
+            `api_key.unused`, or a type outside `api_key.*`, needs ledger format 4.
           $ref: '#/components/schemas/NoticeTypes'
         reason:
           $ref: '#/components/schemas/Reason'
@@ -14747,7 +15658,9 @@ components:
         revision:
           type: [integer, 'null']
           minimum: 0
-          description: Revision to change, as in `If-Match`.
+          description: |
+            The revision that you read. If the record has changed since, the response is 412 and nothing is changed,
+            as with `If-Match`.
           x-omitempty: true
     Webhook:
       type: object
@@ -14758,29 +15671,36 @@ components:
           $ref: '#/components/schemas/WebhookId'
         name:
           type: string
-          description: Absent if the webhook has none.
+          description: The webhook's name. Omitted if it has none.
         url:
           type: string
-          description: Only scheme, host and port, because the rest may be a secret.
+          description: |
+            The scheme, host and port of the receiver's URL. The rest is not shown, because it may be a secret.
         workspace:
           type: [string, 'null']
-          description: Null for all workspaces.
+          description: The only workspace whose notices are sent. Null means all.
         types:
           type: array
+          description: The types of notices that are sent.
           items:
             $ref: '#/components/schemas/NoticeType'
         revision:
           type: integer
+          description: The number of changes to the webhook. Send it in `If-Match` to change only this version.
         createdAt:
           $ref: '#/components/schemas/Time'
+          description: When the webhook was created.
         changedAt:
           $ref: '#/components/schemas/Time'
+          description: When the webhook was last changed.
         secretExpiresAt:
           description: Set after the ledger's signing key was rotated. Rotate the secret before this time.
           $ref: '#/components/schemas/TimeOrNull'
         secretId:
           type: string
-          description: Changes with each rotation; absent before the first. It is not secret.
+          description: |
+            An ID of the current secret, which changes with each rotation. It is omitted before the first rotation,
+            and is not secret.
         olderSecretValidUntil:
           description: Until when the replaced secret signs too.
           $ref: '#/components/schemas/TimeOrNull'
@@ -14807,7 +15727,7 @@ components:
           format: int64
           description: Age of the oldest notice that is not delivered yet; 0 if there is none.
         lastAttempt:
-          description: Null if the current leader has made none.
+          description: The newest attempt to deliver a notice. Null if the current leader has made none.
           oneOf:
             - $ref: '#/components/schemas/DeliveryAttempt'
             - type: 'null'
@@ -14838,6 +15758,7 @@ components:
       properties:
         items:
           type: array
+          description: All webhooks, in the order of their creation.
           items:
             $ref: '#/components/schemas/Webhook'
     UndeliveredNotice:
@@ -14847,14 +15768,17 @@ components:
       properties:
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The event that caused the notice.
         id:
           type: [string, 'null']
           description: Its `webhook-id`.
         type:
+          description: The type of the notice.
           oneOf:
             - $ref: '#/components/schemas/NoticeType'
             - type: 'null'
         keyId:
+          description: The key that the notice is about.
           oneOf:
             - $ref: '#/components/schemas/KeyId'
             - type: 'null'
@@ -14868,6 +15792,7 @@ components:
               type: integer
               description: Failed attempts by the current leader.
             lastAttempt:
+              description: The newest attempt to deliver it. Null if the current leader has made none.
               oneOf:
                 - $ref: '#/components/schemas/DeliveryAttempt'
                 - type: 'null'
@@ -14877,11 +15802,13 @@ components:
       properties:
         delivered:
           type: boolean
+          description: Whether the receiver answered with a 2xx status.
         status:
           type: [integer, 'null']
           description: The receiver's HTTP status; null if there was no response.
         error:
           type: [string, 'null']
+          description: Why the attempt failed. Null if the notice was delivered.
           enum: [bad_status, address_not_allowed, name_not_resolved, connection_failed, tls_failed, timeout,
                  invalid_response, secret_missing, proxy_failed, null]
         cause:
@@ -14889,22 +15816,27 @@ components:
           description: More about `tls_failed` and `proxy_failed`, in English, such as `certificate has expired`.
         ms:
           type: integer
-          description: How long the attempt took.
+          description: How long the attempt took, in milliseconds.
         time:
           $ref: '#/components/schemas/Time'
+          description: When the attempt was made.
     CreatedNotice:
       type: object
       required: [type, timestamp, seq, workspace, data]
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.created]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/NoticeData'
     UpdatedNotice:
@@ -14913,13 +15845,17 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.updated]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/UpdatedNoticeData'
     RotatedNotice:
@@ -14928,13 +15864,17 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.rotated]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/RotatedNoticeData'
     SuspendedNotice:
@@ -14943,13 +15883,17 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.suspended]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/NoticeData'
     ResumedNotice:
@@ -14958,13 +15902,17 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.resumed]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/NoticeData'
     RevokedNotice:
@@ -14973,13 +15921,17 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.revoked]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/NoticeData'
     ExpiringNotice:
@@ -14988,13 +15940,17 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.expiring]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/ExpiringNoticeData'
     QuotaReachedNotice:
@@ -15003,13 +15959,17 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.quota_reached]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/QuotaReachedNoticeData'
     UsedAfterEndNotice:
@@ -15018,13 +15978,17 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.used_after_end]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/UsedAfterEndNoticeData'
     UnusedNotice:
@@ -15033,16 +15997,21 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [api_key.unused]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/UnusedNoticeData'
     UnusedNoticeData:
+      description: The key, and when it will be suspended.
       allOf:
         - $ref: '#/components/schemas/NoticeData'
         - type: object
@@ -15050,8 +16019,10 @@ components:
           properties:
             unusedSince:
               $ref: '#/components/schemas/Time'
+              description: The time from which the key counts as unused.
             suspendsAt:
               $ref: '#/components/schemas/Time'
+              description: The earliest time at which the key will be suspended.
             final:
               type: boolean
               description: Whether this is the last warning. A use before `suspendsAt` keeps the key working.
@@ -15061,16 +16032,21 @@ components:
       properties:
         type:
           type: string
+          description: The type of the notice, which determines the fields of `data`.
           enum: [identity.break_glass_used]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: The time of the event that caused the notice.
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The number of that event. Sort by it, because notices can arrive out of order.
         workspace:
           $ref: '#/components/schemas/Slug'
+          description: The slug of the workspace that the event belongs to.
         data:
           $ref: '#/components/schemas/BreakGlassNoticeData'
     BreakGlassNoticeData:
+      description: The break-glass key, and the events of its change.
       allOf:
         - $ref: '#/components/schemas/NoticeData'
         - type: object
@@ -15078,6 +16054,7 @@ components:
           properties:
             firstSeq:
               $ref: '#/components/schemas/Seq'
+              description: The first event of the change.
             events:
               description: How many events the change has, from `firstSeq` on.
               type: integer
@@ -15088,6 +16065,7 @@ components:
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the person or workload.
         kind:
           description: Either `person` or `workload`.
           type: string
@@ -15097,9 +16075,11 @@ components:
       properties:
         type:
           type: string
+          description: Always `ping`.
           enum: [ping]
         timestamp:
           $ref: '#/components/schemas/Time'
+          description: When the ping was sent.
         seq:
           type: [integer, 'null']
           description: Always null, because a ping is not an event.
@@ -15108,6 +16088,7 @@ components:
           description: The workspace of the webhook; null if it is for all.
         data:
           type: object
+          description: The webhook that is tested.
           required: [webhookId]
           properties:
             webhookId:
@@ -15119,13 +16100,16 @@ components:
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the key, account or customer that the notice is about.
         hint:
           type: [string, 'null']
-          description: Of the key's newest token; null for an imported one, and for an account.
+          description: The hint of the key's newest token. Null for an imported token, and for an account.
         environment:
           type: string
+          description: The key's environment.
         expiresAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the key expires. Null if it never does.
         url:
           type: string
           description: Path of the key in this API.
@@ -15144,9 +16128,11 @@ components:
       properties:
         id:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the customer's account.
         status:
           $ref: '#/components/schemas/CustomerStatus'
         plan:
+          description: The slug of the customer's plan. Null if they have none.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
@@ -15154,6 +16140,7 @@ components:
           type: string
           description: Path of a record whose `owner` is your ID of the customer, or null after an erasure.
     UpdatedNoticeData:
+      description: The key, and which of its fields were changed.
       allOf:
         - $ref: '#/components/schemas/NoticeData'
         - type: object
@@ -15162,12 +16149,14 @@ components:
             changed:
               type: array
               description: |
-                Fields of the key: `name`, `owner`, `metadata`, `expiresAt`, `rateLimit`, `quota`, `allowedIps`,
-                `allowedOrigins`, `account`, `resource`, `notBefore` or `scopes`; `secrets` if older tokens were
-                ended, and `credits` if credits were added.
+                The fields that were changed: `name`, `owner`, `metadata`, `expiresAt`, `rateLimit`, `quota`,
+                `allowedIps`, `allowedOrigins`, `account`, `resource`, `notBefore` or `scopes`. It has `secrets` if
+                older tokens were ended, `credits` if credits were added, and `closedAt` if a customer was closed or
+                reopened.
               items:
                 type: string
     RotatedNoticeData:
+      description: The key, and when its older tokens stop working.
       allOf:
         - $ref: '#/components/schemas/NoticeData'
         - type: object
@@ -15177,6 +16166,7 @@ components:
               description: When the older tokens stop working.
               $ref: '#/components/schemas/Time'
     ExpiringNoticeData:
+      description: The key, and how soon it expires.
       allOf:
         - $ref: '#/components/schemas/NoticeData'
         - type: object
@@ -15186,6 +16176,7 @@ components:
               type: string
               description: '`7d` or `1d`: the key expires within this time.'
     QuotaReachedNoticeData:
+      description: The key or customer, and how much of the quota is used.
       allOf:
         - $ref: '#/components/schemas/NoticeData'
         - type: object
@@ -15196,7 +16187,7 @@ components:
               description: 80, or 100 when nothing remains of the limit and the credits.
             limitName:
               type: string
-              description: Only for a named quota.
+              description: The name of the quota, if it is a named one.
             meter:
               type: string
               description: The meter of `limitName`.
@@ -15206,11 +16197,13 @@ components:
               description: Only in a third notice, which says that this overage is used up too.
             limit:
               type: integer
+              description: The quota's limit, in units.
               format: int64
             resetsAt:
-              description: Null if the quota never resets.
+              description: When the current window ends and the quota refills. Null if it never resets.
               $ref: '#/components/schemas/TimeOrNull'
     UsedAfterEndNoticeData:
+      description: The key, and why its token no longer works.
       allOf:
         - $ref: '#/components/schemas/NoticeData'
         - type: object
@@ -15218,10 +16211,11 @@ components:
           properties:
             day:
               type: string
+              description: The day in UTC on which the token was used, such as 2027-03-17.
               format: date
             cause:
               type: string
-              description: '`secret_ended`: a rotation has replaced the token that was used.'
+              description: Why the token no longer works. `secret_ended` means that a rotation has replaced it.
               enum: [revoked, expired, secret_ended]
     SetScopesRequest:
       type: object
@@ -15230,6 +16224,7 @@ components:
       properties:
         scopes:
           $ref: '#/components/schemas/Scopes'
+          description: The key's new scopes, which replace all that it has.
         all:
           type: [boolean, 'null']
           description: 'Confirm that an empty list grants full access. Default: false.'
@@ -15242,7 +16237,9 @@ components:
       additionalProperties: false
       properties:
         grace:
-          description: 'At most 366 days. Default: `0s`.'
+          description: |
+            How long the old token keeps working, such as `24h`, so that the client has time to switch. At most 366
+            days. Default: `0s`, which ends it immediately.
           $ref: '#/components/schemas/Duration'
         reason:
           $ref: '#/components/schemas/Reason'
@@ -15255,6 +16252,7 @@ components:
       properties:
         digest:
           $ref: '#/components/schemas/Digest'
+          description: The digest of the token that the key is to get.
         hint:
           type: string
           description: The public part of the token, by which people recognize it.
@@ -15312,38 +16310,50 @@ components:
       properties:
         items:
           type: array
+          description: The access that came from the administrator.
           items:
             $ref: '#/components/schemas/Descendant'
         complete:
           type: boolean
+          description: Whether `items` has all of it.
     Descendant:
       type: object
+      description: A way in that an administrator, or somebody whose access came from them, has created or seen.
       required: [kind, id, name, workspace, how, by, seq, time]
       properties:
         kind:
           type: string
+          description: What kind of access this is.
           enum: [admin_key, invitation, person, workload, customer_key, edge_group, webhook,
                  identity_edit, node, widening, sign_on_rule]
         id:
           type: [string, 'null']
+          description: The ID of the key, webhook or other object. Null if it has none.
         name:
           type: [string, 'null']
+          description: The object's name. Null if it has none.
         workspace:
           type: [string, 'null']
+          description: The workspace that the object belongs to. Null if it has none.
         how:
           type: string
+          description: What `by` did that gave them this access, or let them pass it on.
           enum: [created, imported, rotated, invited, edited, portal, admitted]
         by:
           description: The administrator or descendant that caused the event `seq`.
           $ref: '#/components/schemas/KeyId'
         seq:
           type: integer
+          description: The event in which that happened.
         time:
           $ref: '#/components/schemas/Time'
+          description: The time of that event.
         action:
           type: string
           enum: [revoke, suspend, retire, remove, keep, review]
-          description: '`retire` ends only replaced tokens. `review` is left to you.'
+          description: |
+            What offboarding does with it. `retire` ends only replaced tokens, and `review` leaves the decision to
+            you.
         obstacle:
           type: string
           enum: [ends_caller, beyond_authority, last_administrator]
@@ -15358,6 +16368,7 @@ components:
       properties:
         items:
           type: array
+          description: The access that came from the administrator.
           items:
             $ref: '#/components/schemas/Descendant'
         nextCursor:
@@ -15370,6 +16381,7 @@ components:
           properties:
             usesLast24h:
               $ref: '#/components/schemas/UsageCounts'
+              description: The key's checks in the last 24 hours, which show whether somebody still depends on it.
     KeyUsage:
       allOf:
         - $ref: '#/components/schemas/UsageCounts'
@@ -15378,15 +16390,18 @@ components:
           properties:
             keyId:
               $ref: '#/components/schemas/KeyId'
+              description: The ID of the key or account.
             lastUsedAt:
               $ref: '#/components/schemas/TimeOrNull'
+              description: The time of the newest allowed check. Null if there was none.
             detailsFrom:
               description: |
-                Buckets before this time were removed by the retention rule, and are not in the sum. Request
-                buckets of a day to get them. Null if nothing is missing.
+                Buckets before this time were removed by the retention rule, and are not in the sum. Request buckets
+                of a day to get them. Null if nothing is missing.
               $ref: '#/components/schemas/TimeOrNull'
             items:
               type: array
+              description: The buckets on this page, oldest first. Empty buckets are left out.
               items:
                 allOf:
                   - $ref: '#/components/schemas/UsageCounts'
@@ -15395,12 +16410,17 @@ components:
                     properties:
                       start:
                         $ref: '#/components/schemas/Time'
+                        description: When the bucket starts.
             nextCursor:
               $ref: '#/components/schemas/NextCursor'
             groupsSince:
               $ref: '#/components/schemas/Time'
+              description: |
+                With `by`: the time from which on `groups` is complete.
             groups:
               type: array
+              description: |
+                With `by`: the sums for each token or scope.
               items:
                 allOf:
                   - $ref: '#/components/schemas/UsageCounts'
@@ -15408,10 +16428,124 @@ components:
                     properties:
                       secretVersion:
                         type: integer
+                        description: |
+                          With `by=secret`: the version of the token, as in the key's `secrets`.
                         minimum: 1
                       scope:
                         type: [string, 'null']
-                        description: 'Comma-separated scopes, as the checks asked for them. null: none.'
+                        description: |
+                          With `by=scope`: the scopes that the checks required, separated by commas. Null if they
+                          required none.
+    RecordedCheck:
+      type: object
+      description: Identical checks that were recorded together, or one charge or refund.
+      required: [time, firstAt, kind, keyId, keyName, outcome, count, cost, refunded, meters, scope, resource, address,
+                 exceeded, secretVersion, derived, node, seq, recordedAt]
+      properties:
+        time:
+          type: string
+          format: date-time
+          description: When the last of these checks was made.
+        firstAt:
+          type: string
+          format: date-time
+          description: When the first of these checks was made.
+        kind:
+          type: string
+          enum: [check, charge, refund]
+          description: Whether the item stands for checks, a charge or a refund.
+        keyId:
+          $ref: '#/components/schemas/KeyId'
+          description: The key that was checked. For a charge or refund to a customer itself, the customer's ID.
+        keyName:
+          type: [string, 'null']
+          description: The key's present name. Null if it has none, or if the name was erased.
+        outcome:
+          type: [string, 'null']
+          description: '`valid`, or the `code` of the denial. Null for a charge or refund.'
+        count:
+          type: integer
+          minimum: 0
+          description: The number of checks. It is 0 for a charge or refund.
+        cost:
+          type: integer
+          minimum: 0
+          description: The units that these checks cost together, or that were charged.
+        refunded:
+          type: integer
+          minimum: 0
+          description: The units that a refund gave back.
+        meters:
+          type: object
+          additionalProperties:
+            type: integer
+          description: The units on each named meter. They are negative in a refund.
+        scope:
+          type: [string, 'null']
+          description: |
+            The scopes that the checks asked for, separated by commas. It is `other` if the key was checked in too
+            many different ways at once to record each.
+        resource:
+          type: [string, 'null']
+          description: The resource that the checks named, as `kind/id`. It is recorded only for allowed checks.
+        address:
+          type: [string, 'null']
+          description: The client's address. It is recorded only with `usage.detail = "each"`, and can be erased.
+        exceeded:
+          type: [string, 'null']
+          description: The named limit that denied the checks.
+        secretVersion:
+          type: integer
+          minimum: 0
+          description: Which of the key's tokens was sent. The first is 1, and each rotation adds one.
+        derived:
+          type: boolean
+          description: Whether the client sent a short-lived token that was derived from the key's token.
+        node:
+          type: [string, 'null']
+          description: The node or edge that counted the checks. Null if they were recorded before their response.
+        seq:
+          $ref: '#/components/schemas/Seq'
+          description: The `KeysUsed` event that records the item.
+        recordedAt:
+          type: string
+          format: date-time
+          description: When that event was written.
+    RecordedCheckPage:
+      type: object
+      required: [items, nextCursor, detailsFrom, gaps]
+      properties:
+        items:
+          type: array
+          description: The checks, newest first.
+          items:
+            $ref: '#/components/schemas/RecordedCheck'
+        nextCursor:
+          type: [string, 'null']
+          description: Pass it as `cursor` to get older checks. Null on the last page.
+        detailsFrom:
+          type: [string, 'null']
+          format: date-time
+          description: |
+            Set if the list reaches back to checks that retention has removed. Of the time before it, only the daily
+            sums of the key's usage remain.
+        gaps:
+          type: array
+          description: |
+            Periods in which checks may be missing, because a node crashed, an edge was lost or a backup was
+            restored. Each is reported on one page only.
+          items:
+            type: object
+            required: [from, until]
+            properties:
+              from:
+                type: string
+                format: date-time
+                description: The beginning of the period.
+              until:
+                type: string
+                format: date-time
+                description: The end of the period.
     UsageSums:
       type: object
       required: [allowed, denied, cost]
@@ -15419,11 +16553,11 @@ components:
         allowed:
           type: integer
           format: int64
-          description: Valid checks.
+          description: The number of allowed checks.
         denied:
           type: integer
           format: int64
-          description: Checks with any other result.
+          description: The number of denied checks.
         cost:
           type: integer
           format: int64
@@ -15437,16 +16571,20 @@ components:
             id:
               type: string
               maxLength: 100
-              description: The same in every export of this subject and period.
+              description: |
+                An ID that is the same in every export of this subject and period, so that you can recognize repeats.
             start:
               $ref: '#/components/schemas/Time'
+              description: When the row's period starts.
             end:
               $ref: '#/components/schemas/Time'
+              description: When the row's period ends. This moment is not included.
             keyId:
               $ref: '#/components/schemas/KeyId'
+              description: The key's ID, with `by=key`.
             owner:
               type: [string, 'null']
-              description: With `by=owner`.
+              description: The owner, with `by=owner`. Null for keys without one.
             account:
               type: [string, 'null']
               description: The account's ID, with `by=account`.
@@ -15463,12 +16601,14 @@ components:
       properties:
         id:
           type: string
-          description: The same on every node and after a restore.
+          description: |
+            The statement's ID. It is the same on every node and after a restore, so use it to recognize repeats.
         customer:
           $ref: '#/components/schemas/KeyId'
+          description: The ID of the customer's account.
         owner:
           type: [string, 'null']
-          description: Null after an erasure.
+          description: Your own ID of the customer. Null after an erasure.
         name:
           type: [string, 'null']
           description: The customer's current name.
@@ -15477,11 +16617,13 @@ components:
           description: The plan at the end of the period.
         from:
           $ref: '#/components/schemas/Time'
+          description: When the period starts.
         until:
           $ref: '#/components/schemas/Time'
+          description: When the period ends. This moment belongs to the next period.
         timeZone:
           type: string
-          description: An IANA name.
+          description: The IANA time zone of the billing period.
         included:
           type: [integer, 'null']
           format: int64
@@ -15554,12 +16696,16 @@ components:
             - type: 'null'
         plans:
           type: [array, 'null']
-          description: In order of time. After 64 entries, a plan that returns joins its newest entry.
+          description: |
+            The plans and limits that the customer had during the period, in order of time. After 64 entries, a plan
+            that returns joins its newest entry.
           items:
             $ref: '#/components/schemas/StatementPlan'
         lines:
           type: [array, 'null']
-          description: Those with `adjustment` add up to `adjustments`, and the others to `cost`.
+          description: |
+            The units by plan and environment. Lines with `adjustment` add up to `adjustments`, and the others to
+            `cost`.
           items:
             $ref: '#/components/schemas/StatementLine'
         meters:
@@ -15581,15 +16727,19 @@ components:
       properties:
         cost:
           type: integer
+          description: The number of units, less refunds. It is not a price.
           format: int64
         fromPlan:
           type: integer
+          description: The part of `cost` that was within the limit, or was used without a quota.
           format: int64
         fromCredits:
           type: integer
+          description: The part of `cost` that credits paid. These units are prepaid, so don't bill them again.
           format: int64
         overage:
           type: integer
+          description: The part of `cost` that neither the limit nor credits covered.
           format: int64
         adjustments:
           type: integer
@@ -15602,24 +16752,32 @@ components:
       properties:
         meter:
           type: string
-          description: If a full statement has more meters than a workspace can, `*` stands for all further ones.
+          description: |
+            The meter's name. If a full statement has more meters than a workspace can, `*` stands for all further
+            ones.
         plan:
           type: [string, 'null']
-          description: Null without a plan. In a statement with hundreds of lines, `*` stands for all further plans.
+          description: |
+            The slug of the plan, or null without one. In a statement with hundreds of lines, `*` stands for all
+            further plans.
         adjustment:
           type: boolean
           description: Whether it corrects earlier periods. Its numbers can then be negative.
         cost:
           type: integer
+          description: The number of units, less refunds. It is not a price.
           format: int64
         fromPlan:
           type: integer
+          description: The part of `cost` that was within the limit, or was used without a quota.
           format: int64
         fromCredits:
           type: integer
+          description: The part of `cost` that credits paid. These units are prepaid, so don't bill them again.
           format: int64
         overage:
           type: integer
+          description: The part of `cost` that neither the limit nor credits covered.
           format: int64
     StatementPlan:
       type: object
@@ -15628,11 +16786,13 @@ components:
       properties:
         plan:
           type: [string, 'null']
-          description: Null without a plan. After 96 entries, `*` stands for all further plans.
+          description: The slug of the plan, or null without one. After 96 entries, `*` stands for all further plans.
         from:
           $ref: '#/components/schemas/Time'
+          description: When this part of the period starts.
         until:
           $ref: '#/components/schemas/Time'
+          description: When this part of the period ends.
         included:
           type: [integer, 'null']
           format: int64
@@ -15640,15 +16800,19 @@ components:
           description: The quota's limit, if its window is the billing period. It isn't prorated.
         cost:
           type: integer
+          description: The number of units, less refunds. It is not a price.
           format: int64
         fromPlan:
           type: integer
+          description: The part of `cost` that was within the limit, or was used without a quota.
           format: int64
         fromCredits:
           type: integer
+          description: The part of `cost` that credits paid. These units are prepaid, so don't bill them again.
           format: int64
         overage:
           type: integer
+          description: The part of `cost` that neither the limit nor credits covered.
           format: int64
     StatementLine:
       type: object
@@ -15659,10 +16823,12 @@ components:
       properties:
         plan:
           type: [string, 'null']
-          description: Null without a plan. After 160 pairs of plan and environment, `*` stands for all further plans.
+          description: |
+            The slug of the plan, or null without one. After 160 pairs of plan and environment, `*` stands for all
+            further plans.
         environment:
           type: [string, 'null']
-          description: Null for charges to the customer itself.
+          description: The environment of the keys that used the units. Null for charges to the customer itself.
         adjustment:
           type: boolean
           description: |
@@ -15671,15 +16837,19 @@ components:
             adjustments that cancel out pass as many earlier units of the key's environment to that one.
         cost:
           type: integer
+          description: The number of units, less refunds. It is not a price.
           format: int64
         fromPlan:
           type: integer
+          description: The part of `cost` that was within the limit, or was used without a quota.
           format: int64
         fromCredits:
           type: integer
+          description: The part of `cost` that credits paid. These units are prepaid, so don't bill them again.
           format: int64
         overage:
           type: integer
+          description: The part of `cost` that neither the limit nor credits covered.
           format: int64
     StatementList:
       type: object
@@ -15687,6 +16857,7 @@ components:
       properties:
         items:
           type: array
+          description: The statements.
           items:
             $ref: '#/components/schemas/Statement'
         environments:
@@ -15701,6 +16872,9 @@ components:
             type: string
         endedUntil:
           $ref: '#/components/schemas/Time'
+          description: |
+            Only with `endedAfter`. Store it, and pass it as the next request's `endedAfter` to get each statement
+            exactly once.
         seq:
           type: integer
           format: int64
@@ -15719,8 +16893,10 @@ components:
           description: The `UsageGap` event.
         from:
           $ref: '#/components/schemas/Time'
+          description: The start of the time in which checks may be missing.
         until:
           $ref: '#/components/schemas/Time'
+          description: The end of that time.
     UsageTotals:
       allOf:
         - $ref: '#/components/schemas/UsageSums'
@@ -15733,11 +16909,13 @@ components:
               description: Number of rows before this line.
             since:
               $ref: '#/components/schemas/Time'
+              description: When the period starts.
             rounded:
               type: boolean
               description: Present if a time was rounded down to a day in UTC, because retention has removed its details.
             until:
               $ref: '#/components/schemas/Time'
+              description: When the period ends. This moment is not included.
             seq:
               type: integer
               format: int64
@@ -15758,6 +16936,7 @@ components:
           properties:
             start:
               $ref: '#/components/schemas/Time'
+              description: When the day starts.
     RankedUsage:
       allOf:
         - $ref: '#/components/schemas/UsageSums'
@@ -15766,6 +16945,7 @@ components:
           properties:
             keyId:
               $ref: '#/components/schemas/KeyId'
+              description: The key's ID, with `by=key`.
             account:
               type: [string, 'null']
               description: The account's ID, with `by=account`.
@@ -15777,6 +16957,8 @@ components:
               description: The owner at the end of the period.
             previous:
               $ref: '#/components/schemas/UsageSums'
+              description: |
+                With `previous=true`: the sums of the period of the same length before this one.
             days:
               type: array
               description: Every day of the period, with `bucket=1d`.
@@ -15788,11 +16970,13 @@ components:
       properties:
         since:
           $ref: '#/components/schemas/Time'
+          description: The start of the period that was searched.
         complete:
           type: boolean
           description: False if more than 2,000 keys were used in the period, or more than 100 needed an explanation of their own.
         causes:
           type: array
+          description: The causes, with the most pressing first.
           items:
             $ref: '#/components/schemas/RefusalCause'
     RefusalCause:
@@ -15805,8 +16989,8 @@ components:
         by:
           type: string
           description: |
-            One of `key`, `account`, `secret` (a replaced token), `derived_token`, `plan` (it withholds a scope) and
-            `unknown`.
+            What denied the checks: `key`, `account`, `secret` (a replaced token), `derived_token`, `plan` (it
+            withholds a scope) or `unknown`.
         resolved:
           type: boolean
           description: Whether the cause is known to have ended, for example by a resumption or a higher limit.
@@ -15833,10 +17017,13 @@ components:
           description: The key that was refused last. `by`, `resolved` and the following members describe it.
         keyName:
           type: [string, 'null']
+          description: That key's name. Null if it was erased.
         account:
           $ref: '#/components/schemas/KeyId'
+          description: That key's account or customer. Omitted if it has none.
         accountName:
           type: [string, 'null']
+          description: The name of that account. Null if it has none, or if it was erased.
         effectiveAt:
           $ref: '#/components/schemas/Time'
           description: The time of the suspension, revocation, expiry or start, or the end of the replaced token.
@@ -15868,6 +17055,7 @@ components:
       properties:
         used:
           type: integer
+          description: The units that are used in the current window.
           format: int64
         total:
           type: integer
@@ -15875,17 +17063,21 @@ components:
           description: The limit and credits together.
         remaining:
           type: integer
+          description: The units that are left.
           format: int64
         resetsAt:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the current window ends and the quota refills. Null if it never resets.
     HeaviestKey:
       type: object
       required: [keyId, name, used]
       properties:
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key's ID.
         name:
           type: [string, 'null']
+          description: The key's name. Null if it was erased.
         used:
           type: integer
           format: int64
@@ -15898,19 +17090,24 @@ components:
           properties:
             workspace:
               $ref: '#/components/schemas/Slug'
+              description: The slug of the workspace.
             by:
               type: string
+              description: |
+                What the rows are: keys, owners or accounts.
               enum: [key, owner, account]
             since:
               $ref: '#/components/schemas/Time'
+              description: When the period starts.
             rounded:
               type: boolean
               description: Present if a time was rounded down to a day in UTC, because retention has removed its details.
             until:
               $ref: '#/components/schemas/Time'
+              description: When the period ends. This moment is not included.
             items:
               type: array
-              description: Ties go to the older key.
+              description: The rows on this page, in the requested order. Ties go to the older key.
               items:
                 $ref: '#/components/schemas/RankedUsage'
             nextCursor:
@@ -15921,6 +17118,8 @@ components:
               description: Number of rows on all pages.
             previous:
               $ref: '#/components/schemas/UsageSums'
+              description: |
+                With `previous=true`: the sums of the period of the same length before this one.
             days:
               type: array
               description: The sums of all rows for each day, with `bucket=1d`. Missing with `by=key`, or without rows.
@@ -15938,11 +17137,15 @@ components:
           properties:
             workspace:
               $ref: '#/components/schemas/Slug'
+              description: The slug of the workspace.
             detailsFrom:
-              description: As in the usage of a key.
+              description: |
+                Buckets before this time were removed by the retention rule, and are not in the sum. Request buckets
+                of a day to get them. Null if nothing is missing.
               $ref: '#/components/schemas/TimeOrNull'
             items:
               type: array
+              description: The buckets on this page, oldest first. Empty buckets are left out.
               items:
                 allOf:
                   - $ref: '#/components/schemas/UsageCounts'
@@ -15951,6 +17154,7 @@ components:
                     properties:
                       start:
                         $ref: '#/components/schemas/Time'
+                        description: When the bucket starts.
             nextCursor:
               $ref: '#/components/schemas/NextCursor'
     AddNodeRequest:
@@ -15961,13 +17165,15 @@ components:
           properties:
             id:
               $ref: '#/components/schemas/NodeId'
+              description: The ID of the node to add.
             peer:
               $ref: '#/components/schemas/HostAndPort'
             api:
               $ref: '#/components/schemas/ApiUrl'
             edge:
               type: [boolean, 'null']
-              description: 'An edge never votes. Default: false.'
+              description: |
+                Whether the node is a full edge, which answers checks but never votes. Default: false.
             format:
               type: [integer, 'null']
               minimum: 1
@@ -15982,7 +17188,9 @@ components:
       properties:
         owner:
           type: [string, 'null']
-          description: As in the keys. Spaces around it and invisible characters make no difference.
+          description: |
+            The owner whose data is erased, as in their keys. Spaces around it and invisible characters make no
+            difference.
           minLength: 1
           maxLength: 200
         mentions:
@@ -16024,6 +17232,7 @@ components:
           description: The event; null in a preview, and if the ledger has no data of this owner.
         time:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the erasure was recorded. Null if `seq` is null.
         keys:
           type: integer
           description: Number of keys with data of the owner.
@@ -16065,6 +17274,7 @@ components:
           description: Whether no file of any node contains the data any more, apart from `removedNodes`.
         nodes:
           type: array
+          description: The nodes, and whether each has deleted the data from its files.
           items:
             $ref: '#/components/schemas/ErasureNode'
         absentEdges:
@@ -16092,8 +17302,10 @@ components:
             properties:
               groupId:
                 type: string
+                description: The ID of the edge group.
               name:
                 type: string
+                description: The name of the edge group.
         notErased:
           type: array
           description: |
@@ -16120,6 +17332,8 @@ components:
         why:
           type: string
           description: |
+            Why the value was not erased:
+
             - `in_use`: current metadata or a current webhook URL names the person. Change it, and erase again
             - `upgrade_unfinished`: some node can't read format 4 yet, or has `format_max`. Finish the upgrade, and
               erase again, with the addresses and nicknames in the listed events as `mentions`
@@ -16136,25 +17350,30 @@ components:
           description: The key, account or webhook, if the event has one.
         field:
           type: string
+          description: The field that holds the value. Omitted if the whole record remains.
     ErasureNode:
       type: object
       required: [id, api, finished, outstandingSince]
       properties:
         id:
           $ref: '#/components/schemas/NodeId'
+          description: The ID of the node or light edge.
         api:
           type: string
           description: Its URL; empty if it is not known.
         finished:
           type: boolean
+          description: Whether the node has confirmed that none of its files has the data any more.
         outstandingSince:
           $ref: '#/components/schemas/TimeOrNull'
+          description: When the node should have begun to delete the data. Null once it has finished.
     ErasurePage:
       type: object
       required: [items, nextCursor]
       properties:
         items:
           type: array
+          description: The erasures on this page, oldest first.
           items:
             $ref: '#/components/schemas/Erasure'
         nextCursor:
@@ -16200,16 +17419,19 @@ components:
           type: integer
           description: Number of changes to the rule.
         changedAt:
-          description: Null if the rule was never set.
+          description: When the rule was last changed. Null if it was never set.
           $ref: '#/components/schemas/TimeOrNull'
         removed:
           type: object
+          description: What the rule has removed so far.
           required: [details, reads]
           properties:
             details:
               $ref: '#/components/schemas/RemovedDetails'
+              description: The details of checks that were removed. Null if none were.
             reads:
               $ref: '#/components/schemas/RemovedDetails'
+              description: The records of reads that were removed. Null if none were.
         summary:
           type: [object, 'null']
           description: The newest daily summary of all checks. Details are removed only after they are summarized.
@@ -16217,8 +17439,10 @@ components:
           properties:
             time:
               $ref: '#/components/schemas/Time'
+              description: When the summary was recorded.
             seq:
               $ref: '#/components/schemas/Seq'
+              description: The event that records the summary.
         archivedUntil:
           description: An archive has all events before this one; 0 if none was confirmed.
           $ref: '#/components/schemas/Seq'
@@ -16231,10 +17455,12 @@ components:
           type: object
         items:
           type: array
+          description: The report's rows. Their fields depend on the report.
           items:
             type: object
         count:
           type: integer
+          description: The number of items. It comes last, so a report without it is incomplete.
     ChosenColumn:
       type: object
       required: [name, field]
@@ -16242,6 +17468,7 @@ components:
       properties:
         name:
           type: string
+          description: The name of the column in the file.
         field:
           description: A field such as `expiresAt` or `metadata.team`, or `ignore`.
           type: string
@@ -16258,14 +17485,15 @@ components:
           type: [boolean, 'null']
         columns:
           type: [array, 'null']
+          description: What columns mean, where the import doesn't recognize them or you want another meaning.
           items:
             $ref: '#/components/schemas/ChosenColumn'
           maxItems: 200
         environment:
-          description: For keys without one.
+          description: The environment of keys for which the file has none.
           type: [string, 'null']
         scopes:
-          description: For keys without any.
+          description: The scopes of keys for which the file has none.
           type: [array, 'null']
           items:
             $ref: '#/components/schemas/Scope'
@@ -16273,18 +17501,23 @@ components:
           description: Confirms keys without scopes where they have full access.
           type: [boolean, 'null']
         encoding:
-          description: Such as `windows-1252`; detected by default.
+          description: |
+            The encoding of a table that is not in Unicode, such as `windows-1252`. It is detected by default.
           type: [string, 'null']
         tokens:
           description: The file has tokens in the clear.
           type: [boolean, 'null']
         hash:
           type: [string, 'null']
+          description: The algorithm of the file's plain hashes, if the import can't tell.
           enum: [sha256, sha512, sha512-unhex, hmac-sha256, null]
         hashSkipsPrefix:
           type: [boolean, 'null']
+          description: Whether only the part of each token after its prefix was hashed.
         unitsPerDollar:
           type: [integer, 'null']
+          description: |
+            How many units of a quota each dollar of a budget becomes. Default: 100.
           minimum: 1
           maximum: 1000000000
         exportedAt:
@@ -16295,16 +17528,20 @@ components:
           type: [boolean, 'null']
         skipExisting:
           type: [boolean, 'null']
+          description: Skip and count the keys whose digest already exists. Otherwise such a key stops the import.
         reason:
           $ref: '#/components/schemas/Reason'
         force:
           type: [boolean, 'null']
+          description: |
+            Make the change even if no administrator key would remain. Default: false.
     TableColumn:
       type: object
       required: [name, becomes]
       properties:
         name:
           type: string
+          description: The name of the column in the file.
         becomes:
           description: A field, `digest or token`, `stops the import`, or a text that begins with `ignored`.
           type: string
@@ -16324,14 +17561,16 @@ components:
             type: string
         keys:
           type: integer
+          description: The number of keys that were imported, or would be in a dry run.
         skipped:
-          description: Keys that existed.
+          description: The number of keys that were skipped because they existed already.
           type: integer
         thereBefore:
           description: Those of `keys` that an earlier, equal request imported.
           type: integer
         lines:
           type: integer
+          description: The number of lines of the file that were processed.
         resumedAfter:
           description: Always 0.
           type: integer
@@ -16339,13 +17578,13 @@ components:
           description: In a dry run, the owners who will become customers, if there are any.
           type: integer
         leftOut:
-          description: In a dry run, the keys that have ended.
+          description: In a dry run, the number of keys that are left out because the file marks them as ended.
           type: integer
         source:
           description: In a dry run, the system that was recognized.
           type: string
         columns:
-          description: Only in a dry run.
+          description: In a dry run, what each column of the file becomes.
           type: array
           items:
             $ref: '#/components/schemas/TableColumn'
@@ -16356,10 +17595,12 @@ components:
             type: object
     PlannedRemoval:
       type: [object, 'null']
+      description: What the rule would remove. Null means that it would remove nothing.
       required: [before, until, events]
       properties:
         before:
           $ref: '#/components/schemas/Time'
+          description: All that would be removed is from before this time.
         until:
           description: The first event that is not affected.
           $ref: '#/components/schemas/Seq'
@@ -16372,8 +17613,10 @@ components:
       properties:
         details:
           $ref: '#/components/schemas/PlannedRemoval'
+          description: The details of checks that the rule would remove.
         reads:
           $ref: '#/components/schemas/PlannedRemoval'
+          description: The records of reads that the rule would remove.
     SetRetentionRequest:
       type: object
       description: At least one of `details`, `reads` and `archive`. The other fields of a `Retention` are ignored.
@@ -16392,11 +17635,14 @@ components:
           examples: [400d]
         archive:
           type: string
+          description: With `required`, details are removed only from events that a confirmed archive has.
           enum: [optional, required]
         revision:
           type: [integer, 'null']
           minimum: 0
-          description: The revision to change, like `If-Match`.
+          description: |
+            The revision that you read. If the record has changed since, the response is 412 and nothing is changed,
+            as with `If-Match`.
         reason:
           $ref: '#/components/schemas/Reason'
         force:
@@ -16426,15 +17672,18 @@ components:
       properties:
         seq:
           $ref: '#/components/schemas/Seq'
+          description: The event that holds the value's hash.
         keyId:
           $ref: '#/components/schemas/KeyId'
+          description: The key that the name or owner belongs to.
         name:
           type: string
           description: Which of the event's values it is.
           enum: [name, owner, actorAddress, reason]
         salt:
           type: string
-          description: 32 bytes in base64.
+          description: |
+            The salt of the value's hash: 32 bytes, in Base64.
         value:
           type: string
           description: The value itself.
@@ -16444,6 +17693,7 @@ components:
       properties:
         items:
           type: array
+          description: The values on this page.
           items:
             $ref: '#/components/schemas/SaltedValue'
         nextCursor:
@@ -16454,10 +17704,14 @@ components:
       properties:
         items:
           type: array
+          description: The keys that had access, on this page.
           items:
             $ref: '#/components/schemas/AccessItem'
         otherWays:
           type: array
+          description: |
+            The sign-on rules and edge groups that also gave access. Only the first page for `system` has them, and
+            only if the caller isn't bound to a workspace.
           items:
             $ref: '#/components/schemas/OtherWayIn'
         nextCursor:
@@ -16469,31 +17723,37 @@ components:
       properties:
         token:
           type: string
+          description: The token to check.
           minLength: 1
         token_type_hint:
           type: string
+          description: Accepted because the RFC defines it, and ignored.
     Version:
       type: object
       required: [name, version]
       properties:
         name:
           type: string
+          description: Always `keyledger`.
           const: keyledger
         version:
           type: string
-          description: Such as 0.2.0, or 0.2.0+12.gc3b1834 of a program that was built 12 commits later.
+          description: The program's version, such as 0.2.0, or 0.2.0+12.gc3b1834 for a build from 12 commits later.
         commit:
           type: [string, 'null']
-          description: The commit it was built from, with `-dirty` behind it if sources were changed; null if unknown.
+          description: |
+            The commit that the program was built from, followed by `-dirty` if its sources were changed. Null if
+            unknown.
         ledgerFormat:
           type: integer
-          description: Up to which it reads a ledger.
+          description: The newest ledger format that the program can read.
     ReadinessChecks:
       type: object
       required: [ready, checks]
       properties:
         ready:
           type: boolean
+          description: Whether the node can answer requests.
         reason:
           type: string
           description: |
@@ -16519,24 +17779,30 @@ components:
           description: Number of voters that this node is connected to, including itself if it is one.
         checks:
           type: object
+          description: The individual results from which `ready` follows.
           additionalProperties: true
           properties:
             disk:
               type: string
+              description: How full the disk is. The node is still ready if it is `low` or `critical`.
               enum: [ok, low, critical]
     Problem:
       type: object
-      description: RFC 9457.
+      description: An error, as a problem document (RFC 9457).
       required: [type, title, status, detail, code, requestId]
       properties:
         type:
           type: string
+          description: |
+            A URI for the kind of error: `urn:keyledger:problem:` followed by `code`.
           format: uri
           examples: ['urn:keyledger:problem:conflict']
         title:
           type: string
+          description: A short name of the error, for people.
         status:
           type: integer
+          description: The HTTP status of the response.
         detail:
           type: string
           description: |
@@ -16556,7 +17822,8 @@ components:
           description: With `token_rejected`, the check that failed, such as `signature`, `audience` or `expired`.
         rule:
           type: string
-          description: The rule that rejected a change; distinguishes conflicts.
+          description: |
+            The rule that rejected a change, such as `slug_taken`. It tells apart errors that have the same `code`.
           enum: [workspace_not_found, key_not_found, slug_taken, workspace_reserved, unknown_environment,
                  scope_not_in_catalogue, environment_in_use, document_too_large, digest_taken, key_revoked,
                  scopes_would_grant_all, last_administrator, beyond_authority, stale_revision,
@@ -16583,6 +17850,7 @@ components:
                  quota_not_shared, receipt_expired, check_not_recorded]
         requestId:
           type: string
+          description: The response's `X-Request-Id`, by which you find the request in the server's log.
         removedBy:
           type: [integer, 'null']
           format: int64
@@ -16593,6 +17861,8 @@ components:
           $ref: '#/components/schemas/Time'
         errors:
           type: array
+          description: |
+            What is wrong with an invalid request: one entry for each field, parameter or header.
           maxItems: 50
           items:
             type: object
@@ -16609,3 +17879,4 @@ components:
                 description: Name of the invalid header.
               detail:
                 type: string
+                description: What is wrong with it, for people.

@@ -14,6 +14,7 @@ export type AccessItem = {
   actor: Actor;
   reason: string | null;
   from?: Time;
+  notBefore?: Time;
   to?: Time;
   kind?: string;
   holder?: {
