@@ -192,7 +192,7 @@ class BrowserCase(unittest.TestCase):
 
     def copy_key(self, page):
         """The button says "Copied" for two seconds, which a test on a busy machine would miss."""
-        button = page.get_by_role("button", name="Copy key")
+        button = page.get_by_role("button", name="Copy token")
         button.evaluate(
             """(button) => new MutationObserver(() => {
                 if (button.textContent.includes("Copied")) button.dataset.saidCopied = "";

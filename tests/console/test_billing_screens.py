@@ -49,7 +49,7 @@ class Billing(PortalJobCase):
             self.screenshot(portal, f"portal-split-{locale}")
         self.send("POST", "/customers/ada:credit", units=3)
         page.get_by_role("link", name="ada", exact=True).click()
-        page.get_by_text("Checks and charges").click()
+        page.get_by_text("Billing events").click()
         expect(page.get_by_text("Debt paid: 3")).to_be_visible()
         # The customer's page has the least room for a statement.
         page.set_viewport_size({"width": 980, "height": 720})

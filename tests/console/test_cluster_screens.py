@@ -44,9 +44,9 @@ class OnAFollower(BrowserCase):
         page.get_by_label("Name", exact=True).fill("Everywhere")
         page.get_by_label("leads:read").check()
         page.get_by_role("button", name="Create key").click()
-        token = page.get_by_label("The new key").inner_text()
+        token = page.get_by_label("The new token").inner_text()
         eventually(lambda: self.verify_there(token) == "valid", 5)
-        page.get_by_role("button", name="I have stored the key").click()
+        page.get_by_role("button", name="I have stored the token").click()
         page.get_by_role("button", name="Revoke…").click()
         page.get_by_text("Replaced", exact=True).click()
         name = page.locator("#typed")
@@ -91,8 +91,8 @@ class OnAFollower(BrowserCase):
         expect(later.get_by_role("heading", name="Overview"), SLOW_SECONDS).to_be_visible()
         page.get_by_role("button", name="Send it again").or_(create).first.click()
         # The nodes may have agreed on the first request after all: then its secret is lost.
-        made = page.get_by_label("The new key")
-        replace = page.get_by_role("button", name="Make a new secret")
+        made = page.get_by_label("The new token")
+        replace = page.get_by_role("button", name="Create a new token")
         expect(made.or_(replace)).to_be_visible()
         if replace.is_visible():
             replace.click()

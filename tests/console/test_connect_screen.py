@@ -63,8 +63,8 @@ class ConnectCase(JobCase):
         job.click("button", "Create its key")
         job.fill(job.page.locator("#confirming-key"), self.server.root_token)
         job.click("button", "Confirm")
-        token = job.page.get_by_label("The new key").inner_text()
-        job.click("button", "I have stored the key")
+        token = job.page.get_by_label("The new token").inner_text()
+        job.click("button", "I have stored the token")
         expect(job.page.get_by_label("The key from step 2")).to_have_value(token)
         return token
 
@@ -138,7 +138,7 @@ class WithOwnKey(ConnectCase):
         job.fill("Name", "First")
         job.click(page.get_by_label("orders:read"))
         job.click("button", "Create key")
-        token = page.get_by_label("The new key").inner_text()
+        token = page.get_by_label("The new token").inner_text()
         self.screenshot(page, "connect-offer")
         self.assertEqual(self.anonymous.get("/v1/me", token=token).status, 200)  # It ticks no step.
         job.click("button", "Stored. Connect my API")
@@ -240,7 +240,7 @@ class FromTrustedAddress(ConnectCase):
         page.get_by_placeholder("campaign/81").fill("shop/1")
         expect(page.get_by_label("orders:write")).to_have_count(0)
         page.get_by_role("button", name="Create key").click()
-        expect(page.get_by_label("The new key")).to_be_visible()
+        expect(page.get_by_label("The new token")).to_be_visible()
         (key,) = self.root.get("/v1/workspaces/bound/keys").json["items"]
         self.assertEqual(key["scopes"], ["orders:read"])
 
@@ -341,8 +341,8 @@ class FromTrustedAddress(ConnectCase):
             expect(page.locator("h1")).to_have_text(origin)
             page.get_by_role("button", name="Rotate").click()
             page.get_by_role("dialog").get_by_role("button", name="Rotate").click()
-            token = page.get_by_label("The new key").inner_text()
+            token = page.get_by_label("The new token").inner_text()
             command = page.locator("dialog pre").inner_text()
             answer = run("sh", "-c", command, environment={"API_KEY": token})
             self.assertEqual(json.loads(answer).get("id"), key["id"], answer)
-            page.get_by_role("button", name="I have stored the key").click()
+            page.get_by_role("button", name="I have stored the token").click()

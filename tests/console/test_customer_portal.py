@@ -90,16 +90,16 @@ class Products(PortalCase):
         portal.get_by_label("leads:read").check()
         expect(portal.get_by_text("this key will have full access")).to_have_count(0)
         portal.get_by_role("button", name="Create key").click()
-        token = portal.get_by_label("The new key").inner_text()
+        token = portal.get_by_label("The new token").inner_text()
         self.assertTrue(self.verify(token)["valid"])
 
         # The frame has no permission for the clipboard.
         self.copy_key(portal)
-        portal.get_by_role("button", name="I have stored the key").click()
+        portal.get_by_role("button", name="I have stored the token").click()
         page.get_by_label("Paste here").press("Control+V")
         expect(page.get_by_label("Paste here")).to_have_value(token)
 
-        expect(portal.get_by_role("button", name="Renew Lead import")).to_have_count(0)
+        expect(portal.get_by_role("button", name="Rotate Lead import")).to_have_count(0)
         # The list doesn't know of this check yet.
         self.anonymous.post("/v1/verify", {"token": token, "durable": True})
         portal.get_by_role("button", name="Revoke Lead import").click()
@@ -131,18 +131,18 @@ class Products(PortalCase):
         expect(portal.get_by_text("Hay que elegir al menos uno.")).to_be_visible()
         portal.get_by_role("checkbox", name="Enviar mensajes").check()
         portal.get_by_role("button", name="Crear clave").click()
-        old = portal.get_by_role("status", name="La clave nueva").inner_text()
-        portal.get_by_role("button", name="La clave está guardada").click()
+        old = portal.get_by_role("status", name="El nuevo token").inner_text()
+        portal.get_by_role("button", name="El token está guardado").click()
         expect(portal.get_by_role("cell", name="Soporte")).to_be_visible()
         self.assertEqual(self.verify(old)["code"], "wrong_resource")
         self.assertEqual(self.code_for_agent(old), "valid")
 
-        portal.get_by_role("button", name="Renovar Producción").click()
-        portal.get_by_role("button", name="Renovar clave").click()
-        new = portal.get_by_role("status", name="La clave nueva").inner_text()
+        portal.get_by_role("button", name="Rotar Producción").click()
+        portal.get_by_role("button", name="Rotar clave").click()
+        new = portal.get_by_role("status", name="El nuevo token").inner_text()
         self.assertNotEqual(self.code_for_agent(old), "valid")
         self.assertEqual(self.code_for_agent(new), "valid")
-        portal.get_by_role("button", name="La clave está guardada").click()
+        portal.get_by_role("button", name="El token está guardado").click()
         portal.get_by_role("button", name="Revocar Producción").click()
         expect(portal.get_by_text("No se puede deshacer.")).to_be_visible()
         portal.get_by_role("button", name="Revocar clave").click()
@@ -177,7 +177,7 @@ class Sessions(PortalCase):
         page, portal = self.framed()
         self.create(portal, "Kept")
         portal.get_by_role("button", name="Create key").click()
-        portal.get_by_role("button", name="I have stored the key").click()
+        portal.get_by_role("button", name="I have stored the token").click()
         (frame,) = page.frames[1:]
         frame.evaluate("location.reload()")
         expect(portal.get_by_role("button", name="Kept", exact=True)).to_be_visible()
@@ -202,7 +202,7 @@ class Sessions(PortalCase):
         # The company's page gives the frame a new session: only the fragment changes.
         address = self.address(self.session())
         page.evaluate("(url) => { document.querySelector('iframe').src = url; }", address)
-        token = portal.get_by_label("The new key").inner_text()
+        token = portal.get_by_label("The new token").inner_text()
         self.assertTrue(self.verify(token)["valid"])
 
     def test_the_limit_of_keys_is_explained(self):
@@ -230,15 +230,15 @@ class Refusals(PortalCase):
                 expect(page.get_by_role("alert")).to_contain_text(re.compile(sentence))
                 self.assert_accessible(page)
         page = self.open(locale="en")
-        page.get_by_role("button", name="Renew Unpaid").click()
-        page.get_by_role("button", name="Renew key").click()
+        page.get_by_role("button", name="Rotate Unpaid").click()
+        page.get_by_role("button", name="Rotate key").click()
         expect(page.get_by_text("its access is not active. Contact Hostreach")).to_be_visible()
         page = self.open(locale="en")
         # The server answers so for a key that has expired since the page listed it.
         refusal = {"status": 403, "json": {"rule": "owner_suspended"}}
         page.route("**/*:rotate", lambda route: route.fulfill(**refusal))
-        page.get_by_role("button", name="Renew Working").click()
-        page.get_by_role("button", name="Renew key").click()
+        page.get_by_role("button", name="Rotate Working").click()
+        page.get_by_role("button", name="Rotate key").click()
         expect(page.get_by_role("alert")).to_contain_text("one of your keys is suspended")
 
     def test_limits_that_allow_no_further_key_point_to_what_is_possible(self):
@@ -246,8 +246,8 @@ class Refusals(PortalCase):
         account = self.root.post("/v1/workspaces/hostreach/accounts", body).json["id"]
         self.key(owner=self.id(), account=account, quota={"limit": 10, "window": "30d"})
         for fields, sentence in (
-            ({"locale": "en"}, "don’t allow another key. If you need a new one, renew"),
-            ({"locale": "es"}, "no permiten otra clave. Si necesita una nueva, renueve"),
+            ({"locale": "en"}, "don’t allow another key. If you need a new token, rotate"),
+            ({"locale": "es"}, "no permiten otra clave. Si necesita un nuevo token, rote"),
             ({"locale": "en", "rights": ["create"]}, "another key. Contact Hostreach"),
         ):
             with self.subTest(fields):
@@ -269,10 +269,10 @@ class Refusals(PortalCase):
         page = self.open()
         self.create(page, "Plain")
         page.get_by_role("button", name="Create key").click()
-        page.get_by_role("button", name="I have stored the key").click()
-        page.get_by_role("button", name="Renew Plain").click()
-        page.get_by_role("button", name="Renew key").click()
-        expect(page.get_by_label("The new key")).to_be_visible()
+        page.get_by_role("button", name="I have stored the token").click()
+        page.get_by_role("button", name="Rotate Plain").click()
+        page.get_by_role("button", name="Rotate key").click()
+        expect(page.get_by_label("The new token")).to_be_visible()
         created, renewed = (one.post_data_json for one in self.asked if one.method == "POST")
         self.assertEqual(sorted(created), ["environment", "name", "scopes"])
         self.assertEqual(renewed, {"grace": "0s"})
@@ -287,7 +287,7 @@ class Use(PortalCase):
         expect(page.get_by_label("Name", exact=True)).to_be_focused()
         page.keyboard.type("By hand")
         page.keyboard.press("Enter")
-        shown = page.get_by_label("The new key")
+        shown = page.get_by_label("The new token")
         expect(shown).to_be_visible()
         for _ in range(4):
             page.keyboard.press("Escape")

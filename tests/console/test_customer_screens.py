@@ -20,7 +20,7 @@ LONG = "Internationale" * 7
 
 
 def causes_on(page):
-    return page.get_by_role("region", name="Refused checks")
+    return page.get_by_role("region", name="Denied checks")
 
 
 def clicking(name):
@@ -66,7 +66,7 @@ class Support(CustomerCase):
         self.assertEqual({self.check(token) for _ in range(35)}, {"quota_exceeded"})
         self.wait_for_refusals(f"account={account}", 35)
         sentence = re.compile(
-            r"35 refused since \d.*\. Globex has used 100 of 100; backend used 95\.\s+"
+            r"35 denied since \d.*\. Globex has used 100 of 100; backend used 95\.\s+"
             rf"Resets {RESET.day} {RESET:%B}"
         )
         job = self.job(timezone_id="UTC")
@@ -78,7 +78,7 @@ class Support(CustomerCase):
         expect(causes_on(page)).to_contain_text(sentence)
         job.done(clicks=3)
         legend = page.get_by_role("region", name="Usage").get_by_role("listitem")
-        expect(legend).to_have_text(["backend 19", "site 1", "Refused 35"])
+        expect(legend).to_have_text(["backend 19", "site 1", "Denied 35"])
         expect(page.get_by_role("row", name="backend")).not_to_contain_text("Active")
         self.assert_presentable(page, "customer")
 
@@ -87,7 +87,7 @@ class Support(CustomerCase):
         page.get_by_role("button", name="Why?").click()
         expect(dialog).to_contain_text(sentence)
         dialog.get_by_text("Try a check against the rules").click()
-        expect(dialog).to_contain_text("Such a check is refused now: quota used up")
+        expect(dialog).to_contain_text("Such a check is denied now: quota used up")
         expect(dialog).not_to_contain_text("not_in_ledger")
         self.assert_presentable(page, "why", clicking("¿Por qué?"))
         dialog.get_by_role("button", name="Raise…").click()
@@ -161,7 +161,7 @@ class Support(CustomerCase):
         once = {"limit": 1, "window": "366d"}
         cases = (
             ({"quota": {"limit": 0}}, {}, "has used 0 of 0. This quota never resets."),
-            ({"quota": {"limit": 9}}, {"cost": 10}, "has used 0 of 9. The last refused check cost"),
+            ({"quota": {"limit": 9}}, {"cost": 10}, "has used 0 of 9. The last denied check cost"),
             ({"rateLimit": once}, {}, "went over the rate limit of 1 per 366 days."),
             ({"notBefore": "+9d"}, {}, "isn’t valid before"),
             ({"allowedIps": ["203.0.113.0/24"]}, {"ip": "192.0.2.1"}, "was used from another addr"),
@@ -170,7 +170,7 @@ class Support(CustomerCase):
             ({"name": LONG}, {"scopes": ["leads:write"]}, "lacks the scope leads:write."),
             ({}, "suspend", "has been suspended since"),
             ({}, "revoke", "has been revoked since"),
-            ({}, "rotate", "was rotated, but a client still sent its old secret."),
+            ({}, "rotate", "was rotated, but a client still sent its old token."),
         )
         sentences = []
         for number, (fields, then, sentence) in enumerate(cases):
@@ -245,7 +245,7 @@ class Support(CustomerCase):
         expect(page.get_by_text("share the limits of Vandelay")).to_be_visible()
         self.assert_accessible(page)
         job.click("button", "Create key")
-        job.click("button", "I have stored the key")
+        job.click("button", "I have stored the token")
         expect(page.get_by_text("Rate limit: 7 per minute")).to_be_visible()
         (key,) = self.root.get(f"{HOME}/keys?owner=cus_77").json["items"]
         self.assertEqual(key["account"], account)
@@ -287,10 +287,10 @@ class Support(CustomerCase):
             data["rows"] = [row | {"count": 3}, row | {"outcome": "insufficient_scope"}]
             route.fulfill(json=body | {"nextCursor": None})
 
-        page = self.signed_in(f"#/keys/{key['id']}")
+        page = self.signed_in(f"#/customers/{self.account('Mixed')}")
         page.route(re.compile("type=KeysUsed"), mix)
-        page.get_by_text("Checks and charges").click()
-        expect(page.get_by_text("3 allowed, 1 refused (missing scope)")).to_be_visible()
+        page.get_by_text("Billing events").click()
+        expect(page.get_by_text("3 allowed, 1 denied (missing scope)")).to_be_visible()
 
 
 class Billing(CustomerCase):
@@ -412,7 +412,7 @@ class NewWorkspace(JobCase):
         expect(page.get_by_text("will belong to the customer cus_1")).to_be_visible()
         self.screenshot(page, "key-of-customer")
         job.click("button", "Create key")
-        job.click("button", "I have stored the key")
+        job.click("button", "I have stored the token")
         (key,) = self.root.get(f"{path}/keys").json["items"]
         self.assertEqual(key["account"], self.root.get(f"{path}/customers/cus_1").json["id"])
 

@@ -43,18 +43,18 @@ class Care(BrowserCase):
         rotated = self.root.post(f"/v1/keys/{key['id']}:rotate", {"grace": "1h"})
         self.assertTrue(self.verify(old)["valid"])
         page = self.signed_in(f"#/keys/{key['id']}")
-        secrets = page.get_by_role("region", name="Secrets").get_by_role("listitem")
+        secrets = page.get_by_role("region", name="Tokens").get_by_role("listitem")
         expect(secrets.last).to_contain_text("Last used: just now")
         secrets.last.get_by_role("button", name="End now…").click()
         self.assert_accessible(page)
         page.get_by_label("Reason").fill("everybody has moved")
         page.get_by_role("button", name="End now", exact=True).click()
-        expect(page.get_by_text("No node accepts the old secret any more.")).to_be_visible()
+        expect(page.get_by_text("No node accepts the old token any more.")).to_be_visible()
         self.assertFalse(self.verify(old)["valid"])
         self.assertTrue(self.verify(rotated.json["token"])["valid"])
         expect(page.get_by_role("button", name="End now…")).to_have_count(0)
         newest = page.get_by_role("region", name="History").get_by_role("listitem").first
-        expect(newest).to_contain_text("Old secret ended early")
+        expect(newest).to_contain_text("Old token ended early")
         expect(newest).to_contain_text("everybody has moved")
 
     def test_usage_appears_by_itself_and_is_split_by_secret_and_scope(self):
@@ -66,8 +66,8 @@ class Care(BrowserCase):
         for token, scope in [(old, "leads:read")] * 3 + [(rotated["token"], "leads:write")]:
             self.anonymous.post("/v1/verify", {"token": token, "scopes": [scope], "durable": True})
         expect(usage).to_contain_text("4 checks")
-        usage.get_by_text("Show by secret and scope").click()
-        by_secret = usage.get_by_role("table", name="Secret").locator("tbody tr")
+        usage.get_by_text("Show by token and scope").click()
+        by_secret = usage.get_by_role("table", name="Token").locator("tbody tr")
         expect(by_secret).to_have_text([f"{key['hint']}30", f"{rotated['key']['hint']}01"])
         by_scope = usage.get_by_role("table", name="Scope asked for").locator("tbody tr")
         expect(by_scope).to_have_text(["leads:read30", "leads:write01"])
@@ -83,7 +83,7 @@ class Care(BrowserCase):
         key, token = self.key(name="Mistyped")
         page = self.signed_in()
         page.get_by_label("Search keys").fill(token + "x")
-        expect(page.get_by_text("The secret was not sent")).to_be_visible()
+        expect(page.get_by_text("The token was not sent")).to_be_visible()
         expect(page.get_by_role("button", name="owner")).to_have_count(0)
 
         page.get_by_role("link", name="Audit").click()
@@ -116,11 +116,11 @@ class Care(BrowserCase):
         expect(created).to_contain_text("” in the portal, name not verified)")
         expect(created).to_contain_text("ana@example.com")
 
-    def test_a_number_with_separators_is_explained(self):
+    def test_an_ambiguous_number_is_explained(self):
         page = self.signed_in("#/keys/new")
         page.locator("form summary").first.click()
         field = page.locator("[inputmode=numeric]").first
-        for entered, message in (("1,000", "Enter a whole number"), ("1000", "")):
+        for entered, message in (("1.000", "Enter a whole number"), ("1,000", ""), ("1000", "")):
             field.fill(entered)
             self.assertEqual(field.evaluate("one => one.validationMessage")[:20], message)
 

@@ -77,9 +77,9 @@ class Limits(BrowserCase):
         expect(facts).to_contain_text("Credits: 4,970Remaining: 4,970")
         expect(history).to_contain_text("3 changes verified in this browser")
         expect(history).to_contain_text("Credits added: 5,000 by root (signed in as “Ana”")
-        history.get_by_text("Checks and charges").click()
-        expect(history).to_contain_text("Charged: 130")
-        expect(history).to_contain_text("1 refused (origin not allowed)")
+        checks = page.get_by_role("region", name="Recent checks")
+        expect(checks.get_by_role("row", name="Charged")).to_contain_text("130")
+        expect(checks.get_by_role("row", name="Denied")).to_contain_text("Origin not allowed")
         self.assert_accessible(page)
 
         facts.get_by_role("link", name="Globex").click()

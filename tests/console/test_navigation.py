@@ -56,7 +56,7 @@ class Navigation(JobCase):
             page.goto(f"{self.url}#/{old}")
             expect(navigation_link(page, tab)).to_have_attribute("aria-current", "page")
         page.goto(f"{self.url}#/keys/new?workspace=gone")
-        expect(page.get_by_text("There is no workspace “gone”")).to_be_visible()
+        expect(page.get_by_text("The workspace “gone” doesn’t exist")).to_be_visible()
         expect(page.get_by_role("button", name="Create key")).to_have_count(0)
 
     def test_a_bound_admin_is_offered_only_screens_that_work(self):

@@ -50,7 +50,7 @@ class WithSampleData(JobCase):
             self.rank(days)["denied"]
             for days in ("since=2025-09-03&until=2025-09-08", "since=2025-08-27&until=2025-09-01")
         )
-        figure = page.get_by_role("link", name=f"Refused {week['denied']:,}")
+        figure = page.get_by_role("link", name=f"Denied {week['denied']:,}")
         change = float(re.search(r"(\S+)%", figure.inner_text())[1])
         self.assertAlmostEqual(change, 100 * (finished / before - 1), delta=0.5)
         self.assert_presentable(page, "overview")
@@ -71,7 +71,7 @@ class WithSampleData(JobCase):
         job.click("radio", "Key")
         job.select("Period", "Last month")
         job.select("Environment", "live")
-        job.click("button", "Refused")
+        job.click("button", "Denied")
         keys = self.rank("since=2025-08-01&until=2025-08-31&environment=live&order=-denied")
         expect(job.page.get_by_role("rowheader").first).to_contain_text(keys["items"][0]["name"])
         expect(job.page.get_by_text(f"100 of {keys['rows']}")).to_be_visible()

@@ -80,8 +80,8 @@ class Company(PortalJobCase):
         with job.page.context.expect_page() as opened:
             job.click("button", "Open the portal")
         portal = opened.value
-        portal.get_by_role("button", name="Renew").click()
-        portal.get_by_role("dialog").get_by_role("button", name="Renew").click()
+        portal.get_by_role("button", name="Rotate").click()
+        portal.get_by_role("dialog").get_by_role("button", name="Rotate").click()
         expect(portal.get_by_role("dialog")).to_contain_text("hr_live_")
         job.page.goto(job.page.url.split("#")[0] + f"#/keys/{key['id']}")
         expect(job.page.get_by_text("root (for “console trial” in the portal")).to_be_visible()
@@ -200,13 +200,13 @@ class Customer(PortalJobCase):
         expect(usage).to_contain_text(re.compile(r"Plan: Pro.*62 of 100 usedResets on \d"))
 
         job = Job(self, page, keyboard=True)
-        job.click("button", "Renew backend")
+        job.click("button", "Rotate backend")
         expect(page.get_by_role("option")).to_contain_text(["At once", "1 hour", "1 day", "7 days"])
-        self.screenshot(page, "portal-renew")
-        job.click("button", "Renew key")
-        new = page.get_by_label("The new key").inner_text()
-        expect(page.get_by_role("dialog")).to_contain_text("The old key works until")
-        job.click("button", "I have stored the key")
+        self.screenshot(page, "portal-rotate")
+        job.click("button", "Rotate key")
+        new = page.get_by_label("The new token").inner_text()
+        expect(page.get_by_role("dialog")).to_contain_text("The old token works until")
+        job.click("button", "I have stored the token")
         job.done(clicks=3)
         self.assertEqual((self.code(old), self.code(new)), ("valid", "valid"))
 
@@ -223,12 +223,12 @@ class Customer(PortalJobCase):
         refused = f"{HOME}/keys?account={self.account}&refused=true"
         eventually(lambda: self.root.get(refused).json["items"], 20, "the recorded refusal")
         page.reload()
-        expect(page.get_by_text("Being refused: website not allowed")).to_be_visible()
+        expect(page.get_by_text("Being denied: website not allowed")).to_be_visible()
         self.assert_accessible(page)
         self.screenshot(page, "portal-dark")
         page.get_by_role("button", name="Stop it now").click()
-        page.get_by_role("button", name="Stop old key").click()
-        expect(page.get_by_text("The old key works until")).to_have_count(0)
+        page.get_by_role("button", name="Stop old token").click()
+        expect(page.get_by_text("The old token works until")).to_have_count(0)
         self.assertEqual([self.code(one) == "valid" for one in (old, new)], [False, True])
 
     def test_a_lost_answer_does_not_end_the_overlap(self):
@@ -239,10 +239,10 @@ class Customer(PortalJobCase):
             route.fulfill(response=route.fetch())
 
         page.route("**/*:rotate", answer_with_the_repeat, times=1)
-        page.get_by_role("button", name="Renew backend").click()
-        page.get_by_role("button", name="Renew key").click()
-        page.get_by_role("dialog", name="lost on the way").get_by_text("Renew key").click()
-        new = page.get_by_label("The new key").inner_text()
+        page.get_by_role("button", name="Rotate backend").click()
+        page.get_by_role("button", name="Rotate key").click()
+        page.get_by_role("dialog", name="lost on the way").get_by_text("Rotate key").click()
+        new = page.get_by_label("The new token").inner_text()
         self.assertEqual((self.code(old), self.code(new)), ("valid", "valid"))
 
     def test_a_widget_key_is_created_in_a_frame_without_scrolling_to_the_button(self):
@@ -262,7 +262,7 @@ class Customer(PortalJobCase):
         expect(portal.get_by_text("“https://a*b” is not the address")).to_be_in_viewport()
         portal.get_by_label("Allowed websites").fill("shop.example.com")
         create.click()
-        token = portal.get_by_label("The new key").inner_text()
+        token = portal.get_by_label("The new token").inner_text()
         self.assertEqual(self.code(token, origin=SHOP), "valid")
         self.assertEqual(self.code(token), "origin_not_allowed")
 
@@ -273,7 +273,7 @@ class Customer(PortalJobCase):
         expect(page.get_by_role("rowheader")).to_contain_text("Cuota agotada")
         expect(page.get_by_role("meter")).to_have_attribute("aria-valuenow", "100")
         used = page.locator("td time").bounding_box()
-        renew = page.get_by_role("button", name="Renovar").bounding_box()
+        renew = page.get_by_role("button", name="Rotar").bounding_box()
         self.assertLessEqual(used["y"] + used["height"], renew["y"])
         self.screenshot(page, "portal-phone")
         self.assert_accessible(page)

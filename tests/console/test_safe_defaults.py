@@ -33,8 +33,8 @@ class OlderLedger(JobCase):
         job.click("button", "Create its key")
         job.fill(job.page.locator("#confirming-key"), admin)
         job.click("button", "Confirm")
-        token = job.page.get_by_label("The new key").inner_text()
-        job.click("button", "I have stored the key")
+        token = job.page.get_by_label("The new token").inner_text()
+        job.click("button", "I have stored the token")
         return token
 
     def test_it_keeps_its_format_and_gets_the_strict_settings_after_an_upgrade(self) -> None:

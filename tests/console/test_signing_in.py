@@ -103,7 +103,7 @@ class SigningIn(BrowserCase):
         self.assert_accessible(page)
         page.get_by_label("Admin key").fill(self.server.root_token)
         page.get_by_role("button", name="Sign in").click()
-        expect(page.get_by_label("The new key")).to_be_visible()
+        expect(page.get_by_label("The new token")).to_be_visible()
         found = self.root.get("/v1/workspaces/hostreach/keys?q=Kept").json["items"]
         self.assertEqual(len(found), 1)
 

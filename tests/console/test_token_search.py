@@ -59,7 +59,7 @@ class TokenSearch(BrowserCase):
         page = self.watched("#/keys")
         page.get_by_role("searchbox").fill(token)
         expect(page.get_by_text("belongs to the key Old-timer")).to_be_visible()
-        expect(page.get_by_text("the server got the secret")).to_be_visible()
+        expect(page.get_by_text("the server got the token")).to_be_visible()
         self.assert_in_no_url(page, token)
         # Letters alone could also match the random hint of another key.
         page.get_by_role("searchbox").fill("old-")
@@ -72,7 +72,7 @@ class TokenSearch(BrowserCase):
         for mistyped in (token + "x", f"{token[:-30]} {token[-30:]}"):
             page = self.watched("#/keys")
             page.get_by_role("searchbox").fill(mistyped)
-            expect(page.get_by_text("The secret was not sent")).to_be_visible()
+            expect(page.get_by_text("The token was not sent")).to_be_visible()
             expect(page.get_by_role("button", name="Search for an owner")).to_have_count(0)
             sent = [(one.url, one.headers, one.post_data) for one in self.asked]
             self.assertNotIn(token[-30:], str(sent))

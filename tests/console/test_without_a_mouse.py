@@ -28,8 +28,8 @@ class Keyboard(BrowserCase):
         page.keyboard.type("Typed")
         self.press(page, "checkbox", "leads:read", "Space")
         self.press(page, "button", "Create key")
-        first = page.get_by_label("The new key").inner_text()
-        self.press(page, "button", "I have stored the key")
+        first = page.get_by_label("The new token").inner_text()
+        self.press(page, "button", "I have stored the token")
 
         self.press(page, "link", "API keys")
         expect(page.get_by_label("Search keys")).to_be_visible()
@@ -43,8 +43,8 @@ class Keyboard(BrowserCase):
         expect(page.get_by_role("button", name="Rotate…")).to_be_focused()
         page.keyboard.press("Enter")
         self.press(page, "button", "Rotate key")
-        second = page.get_by_label("The new key").inner_text()
-        self.press(page, "button", "I have stored the key")
+        second = page.get_by_label("The new token").inner_text()
+        self.press(page, "button", "I have stored the token")
 
         self.press(page, "button", "Revoke…")
         self.press(page, "radio", "Leaked", "Space")

@@ -780,6 +780,38 @@ export type ReclaimResult = {
   keyId: KeyId;
   reclaimed: number;
 };
+export type RecordedCheck = {
+  time: string;
+  firstAt: string;
+  kind: "check" | "charge" | "refund";
+  keyId: KeyId;
+  keyName: string | null;
+  outcome: string | null;
+  count: number;
+  cost: number;
+  refunded: number;
+  meters: {
+    [key: string]: number;
+  };
+  scope: string | null;
+  resource: string | null;
+  address: string | null;
+  exceeded: string | null;
+  secretVersion: number;
+  derived: boolean;
+  node: string | null;
+  seq: Seq;
+  recordedAt: string;
+};
+export type RecordedCheckPage = {
+  items: RecordedCheck[];
+  nextCursor: string | null;
+  detailsFrom: string | null;
+  gaps: {
+    from: string;
+    until: string;
+  }[];
+};
 export type RefundResult = {
   keyId: KeyId;
   cost: number;

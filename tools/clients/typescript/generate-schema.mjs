@@ -29,6 +29,7 @@ const CONSOLE_SCHEMAS = [
   "KeyUsage", "Problem", "Retention", "RevokedKeys", "Session", "WebhookAndSecret", "Workspace",
   "WorkspaceUsage", "Edge", "EdgeGroup", "AdminRole", "IdentityDocument", "Review", "ReviewItem",
   "SignInLink", "SsoRedirect", "SsoStatus", "SsoTest", "Adoption", "Customer", "StatementList",
+  "RecordedCheckPage",
 ];
 const NOTICE = "// Generated from http/openapi.yaml, which describes each field. Do not edit.";
 const COLUMNS = 100;

@@ -1,7 +1,6 @@
 // The nodes, and what to do about one that does not respond.
 
 import { useState, type ReactElement } from 'react';
-import { CopyButton } from '../parts/copy';
 import { Table } from '../parts/table';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
@@ -11,6 +10,7 @@ import { may } from '../session';
 import { text } from '../text';
 import { duration, fill, number } from '../text/formats';
 import type { Cluster, Node } from '../types';
+import { AddNode } from './add_node';
 import { nameOf, RemoveNode, Transfer } from './cluster_dialogs';
 import { Edges } from './edges';
 
@@ -81,7 +81,7 @@ export function ClusterScreen(): ReactElement {
         ))}
       {body && <Nodes cluster={body} />}
       {body && <Edges />}
-      {body && nodes.length === 1 && <Alone />}
+      {nodes.length > 0 && nodes.length < 3 && <TooFew nodes={nodes} />}
       {open === 'transfer' && <Transfer nodes={voters} leader={body?.leader} onClose={close} />}
       {open && open !== 'transfer' && <RemoveNode node={open} onClose={close} />}
     </main>
@@ -206,19 +206,13 @@ function Certificate({ of: { certificateExpiresAt: end } }: { of: Node }): React
   );
 }
 
-function Alone(): ReactElement {
-  const command =
-    `keyledger serve --data /var/lib/keyledger \\\n  --join ${new URL('..', location.href).href} ` +
-    '--join-token-file join.key';
+// Below three nodes, the loss of one stops the service.
+function TooFew({ nodes }: { nodes: Node[] }): ReactElement {
   return (
     <section className="panel alone">
-      <h2>{text.clusterSingle}</h2>
+      <h2>{nodes.length === 1 ? text.clusterSingle : text.clusterPair}</h2>
       <p>{text.clusterSingleHelp}</p>
-      <div className="head note">
-        <p className="muted">{text.clusterSingleCommand}</p>
-        <CopyButton className="end" text={command} />
-      </div>
-      <pre className="code">{command}</pre>
+      <AddNode key={nodes.length + nodes[0].peer} nodes={nodes} />
     </section>
   );
 }

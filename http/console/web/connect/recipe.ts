@@ -35,7 +35,7 @@ export const hostOf = (address: string): string => address.replace(/:\d+$|[[\]]/
 export const portOf = (address: string): string => address.replace(/.*:/, '');
 export const isNumeric = (address: string): boolean => /^(\[|(\d+\.){3}\d+:)/.test(address);
 
-const isAddress = (value: string): boolean =>
+export const isAddress = (value: string): boolean =>
   /^(\w[\w.-]*|\[[\da-f:]+\]):[1-9]\d*$/i.test(value) && Number(portOf(value)) < 65536;
 
 // Values that pass need no escaping in any of the files.

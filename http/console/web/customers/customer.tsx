@@ -2,6 +2,7 @@
 
 import { useCallback, useEffect, useState, type ReactElement } from 'react';
 import { query } from '../api';
+import { RecentChecks } from '../checks/recent_checks';
 import { EraseDialog } from '../data/erase';
 import { usePages } from '../pages';
 import { Trouble } from '../parts/trouble';
@@ -121,7 +122,8 @@ export function Customer({ id, workspace, then }: Properties): ReactElement {
                 <ErasedStatements {...{ item, workspace }} />
               )}
               <CustomerKeys {...{ subject, owner, keys, workspace: slug }} account={item} />
-              {may('events:read') && <History id={id} seq={item.seq} />}
+              {!pastMoment() && may('events:read') && <RecentChecks key={id} of={item} />}
+              {may('events:read') && <History id={id} seq={item.seq} isAccount />}
             </div>
           </div>
           <ActionDialog {...{ open, item, onClose }} />

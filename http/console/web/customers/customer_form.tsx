@@ -5,7 +5,7 @@ import { Problem } from '../api';
 import { dayOf, lastMomentOf } from '../days';
 import { useForm, type Field } from '../form';
 import { Ask, Reason } from '../parts/ask';
-import { TextField } from '../parts/fields';
+import { NumberField, TextField } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { usePlanOf } from '../plans/known_plans';
 import { changedNamedLimits, NamedLimitFields, rowsOf } from '../plans/named_limits';
@@ -16,6 +16,7 @@ import { changesOf } from '../screens/metadata_patch';
 import { hasOwnToken } from '../search';
 import { announce } from '../store';
 import { text } from '../text';
+import { numberOrText } from '../text/formats';
 import type { Key, Workspace } from '../types';
 import { customerName, customerPath, customersFormat, settingsPath } from './record';
 
@@ -32,7 +33,9 @@ function formOf(of: Partial<Key>) {
 type Form = ReturnType<typeof formOf>;
 
 const capsIn = ({ caps }: Form): object =>
-  Object.fromEntries(Object.entries(caps).map(([meter, cap]) => [meter, cap ? Number(cap) : null]));
+  Object.fromEntries(
+    Object.entries(caps).map(([meter, cap]) => [meter, cap ? numberOrText(cap) : null]),
+  );
 
 function bodyOf(form: Form, old: Form): Record<string, unknown> {
   const body = changedLimits(form, old);
@@ -134,11 +137,9 @@ export function EditCustomer(of: { item: Key; onClose: () => void }): ReactEleme
       <div className="fields">
         <Terms {...field} workspace={item.workspace} />
         {Object.keys(form.caps).map((meter) => (
-          <TextField
+          <NumberField
             {...{ key: meter, name: meter, form: form.caps }}
             change={(part) => field.change({ caps: { ...form.caps, [meter]: part[meter] ?? '' } })}
-            type="number"
-            min={0}
             label={`${text.meterCap}: ${meter}`}
           />
         ))}

@@ -3,7 +3,7 @@
 import type { ReactElement } from 'react';
 import { useForm } from '../form';
 import { Ask, Reason } from '../parts/ask';
-import { expecting, TextField } from '../parts/fields';
+import { NumberField } from '../parts/fields';
 import { Trouble } from '../parts/trouble';
 import { useReading } from '../reading';
 import { EditKey } from '../screens/edit_key';
@@ -11,7 +11,7 @@ import { quotaLimit, quotaOf, rateLimitOf, rateLimitText } from '../screens/quot
 import { UnitsDialog, type UnitsKind } from '../screens/units_dialog';
 import { announce } from '../store';
 import { text } from '../text';
-import { number } from '../text/formats';
+import { number, numberOrText } from '../text/formats';
 import type { Key, Workspace } from '../types';
 import { EditCustomer } from './customer_form';
 import { customerName, settingsPath } from './record';
@@ -44,7 +44,7 @@ function Raise(of: Omit<Properties, 'id'> & { item: Key }): ReactElement {
   const member = kind === 'quota' ? 'quota' : 'rateLimit';
   const [quota, rate] = [quotaOf(item), rateLimitOf(item, workspace)];
   const old = kind === 'quota' ? quota : rate;
-  const limit = Number(form.limit);
+  const limit = numberOrText(form.limit);
   const send = async (): Promise<void> => {
     // Only a customer's quota takes its other fields from the plan.
     const { window, timeZone, anchor, lease, overdraft } = quota ?? {};
@@ -56,7 +56,7 @@ function Raise(of: Omit<Properties, 'id'> & { item: Key }): ReactElement {
     announce(text.keySaved(name));
     onClose();
   };
-  const isTooLow = old && form.limit !== '' && limit <= old.limit;
+  const isTooLow = old && typeof limit === 'number' && limit <= old.limit;
   return (
     <Ask
       title={(kind === 'quota' ? text.raiseQuota : text.raiseRate)(name)}
@@ -65,15 +65,13 @@ function Raise(of: Omit<Properties, 'id'> & { item: Key }): ReactElement {
       load={onClose}
       {...{ writing, send, onClose }}
     >
-      <TextField
+      <NumberField
         {...field}
         name="limit"
         pointer={`/${member}`}
         label={text.raiseLimit}
         help={text.raiseNow(kind === 'quota' ? quotaLimit(quota) : rateLimitText(rate))}
         required
-        inputMode="numeric"
-        {...expecting('[0-9]+', text.wholeNumber)}
         invalid={isTooLow ? text.raiseAbove(number(old.limit)) : ''}
       />
       {item.plan && !item[member] && <p>{text.raiseException}</p>}

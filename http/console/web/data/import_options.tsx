@@ -3,10 +3,11 @@
 import type { ReactElement } from 'react';
 import type { Field } from '../form';
 import { Reason } from '../parts/ask';
-import { TextField } from '../parts/fields';
+import { NumberField, TextField } from '../parts/fields';
 import { SelectField } from '../parts/select';
 import type { ChosenColumn } from '../schema';
 import { text } from '../text';
+import { numberOrText } from '../text/formats';
 import type { Workspace } from '../types';
 
 export const firstOptions = {
@@ -38,7 +39,7 @@ export function readingOf(form: Options): object {
     tokens,
     hash: (!tokens && form.values) || undefined,
     encoding: form.encoding || undefined,
-    unitsPerDollar: form.unitsPerDollar ? Number(form.unitsPerDollar) : undefined,
+    unitsPerDollar: form.unitsPerDollar ? numberOrText(form.unitsPerDollar) : undefined,
     all: form.all,
     customers: form.customers || undefined,
     hashSkipsPrefix: form.hashSkipsPrefix,
@@ -138,10 +139,9 @@ export function ImportOptions({ field, workspace, lacksKeyColumn }: Properties):
             options={pairs([...codePages, 'macintosh', 'cp850'])}
             onChange={(encoding) => change({ encoding })}
           />
-          <TextField
+          <NumberField
             {...field}
             name="unitsPerDollar"
-            type="number"
             placeholder="100"
             label={text.importUnits}
           />

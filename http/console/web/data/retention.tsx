@@ -5,19 +5,23 @@ import { query } from '../api';
 import { useForm } from '../form';
 import { Reason } from '../parts/ask';
 import { Facts } from '../parts/facts';
-import { TextField } from '../parts/fields';
+import { numberFault, TextField } from '../parts/fields';
 import { Trouble } from '../parts/trouble';
 import { useReading } from '../reading';
 import type { PlannedRemoval, Retention as Rule, RetentionPreview } from '../schema';
 import { may } from '../session';
 import { notice } from '../store';
 import { text } from '../text';
-import { date, duration, fill, language } from '../text/formats';
+import { date, duration, fill, language, readNumber } from '../text/formats';
 import { usePreview } from './preview';
 
 // The form has days. A rule in another unit, such as 36h, stays as it was written.
 const typedOf = (kept: string | null): string => kept?.replace(/d$/, '') ?? '';
-const keptOf = (typed: string): string | null => typed.trim().replace(/\d$/, '$&d') || null;
+
+function keptOf(typed: string): string | null {
+  const days = readNumber(typed);
+  return days === undefined ? typed.trim() || null : `${days}d`;
+}
 
 function removalText(removal: PlannedRemoval, kept: string | null): string {
   if (!removal) return kept ? text.retentionNothingYet : text.retentionNothing;
@@ -74,6 +78,7 @@ function RuleForm({ first, reload }: { first: Rule; reload: () => void }): React
             {...{ ...field, name, disabled }}
             className="limit"
             inputMode="numeric"
+            invalid={/[a-z]/.test(form[name]) ? '' : numberFault(form[name].trim())}
             placeholder={text.retentionNoEnd}
             label={text.retentionKinds[name].label}
             help={text.retentionKinds[name].help}

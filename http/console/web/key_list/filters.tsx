@@ -4,6 +4,7 @@ import { useState, type ReactElement } from 'react';
 import { FilterBar, FilterSelect } from '../parts/filter_bar';
 import { SearchField } from '../parts/search';
 import { text } from '../text';
+import { readNumber } from '../text/formats';
 import type { Workspace } from '../types';
 import { Chips, type FilterProperties } from './chips';
 import { isList } from './pasted_text';
@@ -36,16 +37,40 @@ function OptionsToggle({ filter }: Pick<Properties, 'filter'>): ReactElement {
   );
 }
 
+const unusedDaysMax = 9999;
+
+// The filter follows each keystroke, so the field holds text such as "1," until it is a number.
+function DaysUnused({ filter, change }: Pick<Properties, 'filter' | 'change'>): ReactElement {
+  const [unfinished, setUnfinished] = useState<string | null>(null);
+  const enter = (typed: string): void => {
+    const days = readNumber(typed || '0');
+    const isUsable = days !== undefined && days <= unusedDaysMax;
+    setUnfinished(isUsable ? null : typed);
+    if (!isUsable) return;
+    change(
+      days ? { unusedSince: `-${days}d`, status: filter.status || 'active' } : { unusedSince: '' },
+    );
+  };
+  return (
+    <label className="choice days-unused">
+      {text.keysUnusedDays}
+      <input
+        inputMode="numeric"
+        value={unfinished ?? /^-(\d+)d$/.exec(filter.unusedSince)?.[1] ?? ''}
+        aria-invalid={unfinished === null ? undefined : true}
+        onChange={({ target }) => enter(target.value)}
+        onBlur={() => setUnfinished(null)}
+      />
+    </label>
+  );
+}
+
 export function Filters(properties: Properties): ReactElement {
   const { filter, counts, change, workspace, token, onSearch, onList } = properties;
   const search = (entered: string): void => {
     if (onList && isList(entered)) onList(entered);
     else onSearch(entered);
   };
-  const setDays = (days: number): void =>
-    change(
-      days ? { unusedSince: `-${days}d`, status: filter.status || 'active' } : { unusedSince: '' },
-    );
   return (
     <FilterBar chips={!token && <Chips {...{ filter, counts, change }} />}>
       <SearchField
@@ -82,15 +107,7 @@ export function Filters(properties: Properties): ReactElement {
           onChange={(scope) => change({ scope })}
         />
       )}
-      <label className="choice days-unused">
-        {text.keysUnusedDays}
-        <input
-          inputMode="numeric"
-          maxLength={4}
-          value={/^-(\d+)d$/.exec(filter.unusedSince)?.[1] ?? ''}
-          onChange={({ target }) => /^\d*$/.test(target.value) && setDays(Number(target.value))}
-        />
-      </label>
+      <DaysUnused {...{ filter, change }} />
     </FilterBar>
   );
 }

@@ -2,7 +2,7 @@
 
 import type { Key } from '../types';
 
-function quoted(text: string): string {
+export function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 

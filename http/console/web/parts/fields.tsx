@@ -2,7 +2,7 @@
 
 import { useId, type FormEvent, type InputHTMLAttributes, type ReactElement } from 'react';
 import type { Problem } from '../api';
-import { common } from '../text/formats';
+import { common, number, readNumber } from '../text/formats';
 
 export { Segments } from './segments';
 
@@ -64,6 +64,19 @@ export function TextField<Form extends object>(properties: TextProperties<Form>)
       )}
     </div>
   );
+}
+
+// What is wrong with the text of a field for a whole number; empty if nothing is.
+export function numberFault(entered: string): string {
+  const isFine = entered === '' || readNumber(entered) !== undefined;
+  return isFine ? '' : `${common().wholeNumber} ${number(50000)}.`;
+}
+
+// The form keeps the text as it was typed. Send it with `numberOrText`.
+export function NumberField<Form extends object>(properties: TextProperties<Form>): ReactElement {
+  const { form, name, invalid = '' } = properties;
+  const fault = numberFault(String(form[name]));
+  return <TextField inputMode="numeric" {...properties} invalid={fault || invalid} />;
 }
 
 type TickProperties<Form> = Pick<TextProperties<Form>, 'form' | 'name' | 'change' | 'label'>;

@@ -2,7 +2,7 @@
 
 import type { ReactElement } from 'react';
 import type { Field } from '../form';
-import { TextField } from '../parts/fields';
+import { numberFault, TextField } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { Opener } from '../parts/icons';
 import { SelectField } from '../parts/select';
@@ -10,7 +10,7 @@ import type { NamedLimitPatches, NamedLimits } from '../schema';
 import { words } from '../screens/limit_form';
 import { changesOf } from '../screens/metadata_patch';
 import { text } from '../text';
-import { capital } from '../text/formats';
+import { capital, numberOrText } from '../text/formats';
 import { workspaces } from '../workspaces';
 import { usePlans } from './known_plans';
 
@@ -33,6 +33,9 @@ const parts: [name: string, label: string, kind?: string, help?: string][] = [
   ['anchor', text.quotaStarts, 'quota', 'monday, 17, 03-17'],
 ];
 
+const isAmount = (part: string, value: string): boolean =>
+  part === 'limit' || part === 'overdraft' || (part === 'overage' && value !== 'unlimited');
+
 // An empty list is "-", since it differs from none.
 const rowOf = (limit?: object | null): Row =>
   Object.fromEntries(Object.entries(limit ?? {}).map(([part, is]) => [part, `${is}` || '-']));
@@ -46,7 +49,7 @@ function limitsIn(rows: Row[]): object {
       const value = row[part]?.trim();
       if (!value) return [];
       if (part === 'except') return [[part, value === '-' ? [] : words(value)]];
-      return [[part, /^\d+$/.test(value) ? Number(value) : value]];
+      return [[part, isAmount(part, value) || part === 'anchor' ? numberOrText(value) : value]];
     });
     return stated.length || !row.saved ? [[row.name, Object.fromEntries(stated)]] : [];
   });
@@ -114,6 +117,7 @@ export function NamedLimitFields(of: Properties): ReactElement {
                 problem={of.problem}
                 pointer={`${pointer}/${part}`}
                 placeholder={usual[part]}
+                invalid={isAmount(part, value.trim()) ? numberFault(value.trim()) : ''}
               />
             );
           })}

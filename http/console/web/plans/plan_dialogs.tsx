@@ -9,7 +9,7 @@ import { FormatNote } from '../parts/format_note';
 import { useWriting } from '../reading';
 import type { Plan } from '../schema';
 import { LimitFields } from '../screens/limit_fields';
-import { changedLimits, limitsOf, words } from '../screens/limit_form';
+import { changedLimits, limitsOf, overdraftUnits, words } from '../screens/limit_form';
 import { changesOf } from '../screens/metadata_patch';
 import { announce } from '../store';
 import { text } from '../text';
@@ -90,7 +90,7 @@ export function PlanDialog({ workspace, plan, onClose }: Properties): ReactEleme
         <TextField {...field} name="scopes" label={text.keysScopes} maxLength={20000} />
       )}
       {form.capsScopes && !form.named.length && <FormatNote needs={metersFormat} />}
-      {(form.keyRate || (form.quota && parseInt(form.overdraft) > 0)) && (
+      {(form.keyRate || (form.quota && !!overdraftUnits(form))) && (
         <FormatNote needs={customersFormat} />
       )}
       {usersOf(plan) && <p className="banner warn">{text.planAffects(usersOf(plan))}</p>}

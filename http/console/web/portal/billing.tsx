@@ -3,7 +3,7 @@
 import { useState, type ReactElement } from 'react';
 import { useForm } from '../form';
 import { Dialog } from '../parts/dialog';
-import { TextField } from '../parts/fields';
+import { NumberField } from '../parts/fields';
 import { Opener } from '../parts/icons';
 import { TableLayout } from '../parts/table_layout';
 import { useReading } from '../reading';
@@ -11,7 +11,7 @@ import type { Page, Statement } from '../types';
 import { Actions, type ChangeProperties } from './dialogs';
 import { splitOf, type Cap, type Units } from './meter';
 import { meterName, overageText } from './named_meters';
-import { dayRange, number, text } from './text';
+import { dayRange, number, numberOrText, text } from './text';
 import { Trouble } from './trouble';
 
 type Period = Pick<Statement, 'from' | 'until' | 'timeZone' | 'plan' | 'final' | 'meters'> & Units;
@@ -54,18 +54,18 @@ export function CapDialog(of: Cap & Omit<ChangeProperties, 'item'>): ReactElemen
   const { meter, most, cap, onClose, onChanged } = of;
   const { form, field, writing } = useForm({ cap: String(cap ?? '') });
   const words = text.billing;
+  const entered = form.cap ? numberOrText(form.cap) : null;
+  const isTooHigh = typeof entered === 'number' && typeof most === 'number' && entered > most;
   const send = async (): Promise<void> => {
-    const body = { overageCaps: { [meter]: form.cap ? Number(form.cap) : null } };
+    const body = { overageCaps: { [meter]: entered } };
     if (await writing.write('customer', { method: 'PATCH', body })) onChanged(words.saved);
   };
   return (
     <Dialog title={meterName(meter, text.quota)} onClose={onClose} onSubmit={() => void send()}>
-      <TextField
+      <NumberField
         {...field}
         name="cap"
-        type="number"
-        min={0}
-        max={typeof most === 'number' ? most : undefined}
+        invalid={isTooHigh ? words.tooHigh(number(most)) : ''}
         label={words.cap}
         help={words.help(overageText(most, text.quota))}
         autoFocus

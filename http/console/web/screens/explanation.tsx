@@ -6,7 +6,7 @@ import { AccessNotes } from '../audit/access_notes';
 import { Causes, causesPath } from '../customers/causes';
 import type { Remedy } from '../customers/remedy';
 import { Dialog } from '../parts/dialog';
-import { TextField } from '../parts/fields';
+import { NumberField, TextField } from '../parts/fields';
 import { Icon, Opener } from '../parts/icons';
 import { SelectField } from '../parts/select';
 import { Table } from '../parts/table';
@@ -18,7 +18,7 @@ import { useReading } from '../reading';
 import type { RefusalCauses } from '../schema';
 import { may } from '../session';
 import { text } from '../text';
-import { capital, fill, number } from '../text/formats';
+import { capital, fill, list, number, numberOrText } from '../text/formats';
 import type { Explanation, Key } from '../types';
 import { words } from './limit_form';
 import { quotaLimit, rateLimitText } from './quota';
@@ -37,11 +37,11 @@ export function Why({ item, since, onRemedy, onClose }: Properties): ReactElemen
   const reading = useReading<RefusalCauses>(causesPath(item.workspace, { key: item.id, since }));
   const secrets = [...item.secrets].reverse();
   const blank = { secret: String(secrets[0]?.version), scopes: '', ip: '', origin: '' };
-  const [form, setForm] = useState({ ...blank, meters: '' });
+  const [form, setForm] = useState({ ...blank, meters: '', cost: '' });
   const [path, setPath] = useState('');
   const ask = (next: typeof form): void => {
     const [scopes, meters] = [next.scopes, next.meters].map((list) => words(list).join());
-    const fields = { ...next, scopes, meters, ip: next.ip.trim() };
+    const fields = { ...next, scopes, meters, ip: next.ip.trim(), cost: numberOrText(next.cost) };
     setForm(next);
     setPath(`keys/${item.id}/explanation${query(fields)}`);
   };
@@ -59,6 +59,7 @@ export function Why({ item, since, onRemedy, onClose }: Properties): ReactElemen
           <div className="fields asking">
             <TextField {...field} name="scopes" label={text.whyScopes} />
             <TextField {...field} name="ip" label={text.whyAddress} />
+            <NumberField {...field} name="cost" label={text.recentCost} placeholder="1" />
             {item.allowedOrigins && <TextField {...field} name="origin" label={text.whyOrigin} />}
             {metersOf(item.workspace).length > 0 && (
               <TextField {...field} name="meters" label={text.metersTitle} />
@@ -90,13 +91,17 @@ export function Verdict({ path, brief }: { path: string; brief?: boolean }): Rea
   if (problem || !body) return <Trouble problem={problem} />;
   const failed = body.rules.find(({ result }) => result === 'failed');
   const nameOf = ({ rule }: Rule): string => text.keyOutcomes[rule] ?? rule;
+  const denials = Object.entries(body.recentDenials ?? {}).map(
+    ([code, checks]) => `${text.keyOutcomes[code] ?? code} (${number(checks)})`,
+  );
   return (
     <section aria-busy={busy}>
       <div role="status" className="banner">
-        <Icon name={failed ? 'warn' : 'check'} />
+        <Icon name={failed || denials.length > 0 ? 'warn' : 'check'} />
         <div>
           <p>{failed ? text.whyRefused(nameOf(failed)) : text.whyPasses}</p>
           {failed && <Setting of={failed} />}
+          {denials.length > 0 && <p>{text.whyRecently(list(denials))}</p>}
           <AccessNotes {...body} />
         </div>
       </div>
@@ -118,12 +123,17 @@ export function Verdict({ path, brief }: { path: string; brief?: boolean }): Rea
   );
 }
 
-function Detail({ of: { rule, detail, rateLimit, quota } }: { of: Rule }): ReactElement | null {
-  if (rule === 'rate_limited') return rateLimit ? <>{rateLimitText(rateLimit)}</> : null;
+const leftText = (units?: number): string =>
+  units === undefined ? '' : `. ${text.quotaRemaining}: ${number(units)}`;
+
+function Detail({ of }: { of: Rule }): ReactElement | null {
+  const { rule, detail, rateLimit, quota, remaining } = of;
+  if (rule === 'rate_limited') {
+    return rateLimit ? <>{rateLimitText(rateLimit) + leftText(remaining)}</> : null;
+  }
   if (quota) {
     const isCounted = /\d/.test(detail ?? '');
-    const left = isCounted ? `. ${text.quotaRemaining}: ${number(Number(detail))}` : '';
-    return <>{quotaLimit(quota) + left}</>;
+    return <>{quotaLimit(quota) + leftText(isCounted ? Number(detail) : undefined)}</>;
   }
   if (!detail) return null;
   return /^\d{4}-\d\d-\d\dT/.test(detail) ? <When at={detail} /> : <code>{detail}</code>;

@@ -71,7 +71,13 @@ function hintBefore(rows: Row[], index: number): unknown {
 
 const step = 20;
 
-export function History({ id, seq }: { id: string; seq: number }): ReactElement {
+interface Properties {
+  id: string;
+  seq: number;
+  isAccount?: boolean;
+}
+
+export function History({ id, seq, isAccount }: Properties): ReactElement {
   const events = useReading<Page<LedgerEvent>>(
     `keys/${id}/events${query({ order: 'newest', limit: 200 })}#${seq}`,
   );
@@ -110,10 +116,10 @@ export function History({ id, seq }: { id: string; seq: number }): ReactElement 
       {history && history.changes > history.events.length && rows.length <= shown && (
         <p className="muted small">{text.historyOlder}</p>
       )}
-      {!pastMoment() && (
+      {isAccount && !pastMoment() && (
         <details onToggle={(event) => setOpen(event.currentTarget.open)}>
           <Opener>{text.historyUses}</Opener>
-          {isOpen && <RecentUses id={id} />}
+          {isOpen && <BillingEvents id={id} />}
         </details>
       )}
       {/* Closing it doesn't stop a long verification. */}
@@ -125,8 +131,8 @@ export function History({ id, seq }: { id: string; seq: number }): ReactElement 
   );
 }
 
-// Read only on request: a busy key has an event of this kind every second.
-function RecentUses({ id }: { id: string }): ReactElement {
+// Read only on request: a busy customer has an event of this kind every second.
+function BillingEvents({ id }: { id: string }): ReactElement {
   const found = usePages<LedgerEvent>(`events?order=newest&type=KeysUsed&key=${id}`, step);
   return (
     <>

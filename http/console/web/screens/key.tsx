@@ -2,6 +2,7 @@
 
 import { useEffect, useState, type ReactElement } from 'react';
 import { query } from '../api';
+import { RecentChecks } from '../checks/recent_checks';
 import { health } from '../customers/keys_of';
 import { RemedyDialog, type Remedy } from '../customers/remedy';
 import { useName } from '../names';
@@ -133,6 +134,9 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
               )}
               {hasToken && !pastMoment() && (
                 <UsageChart of={`keys/${key.id}`} secrets={key.secrets} onWhy={setWhySince} />
+              )}
+              {hasToken && !pastMoment() && may('events:read') && (
+                <RecentChecks key={key.id} of={key} />
               )}
               {may('events:read') && <History id={key.id} seq={key.seq} />}
             </div>

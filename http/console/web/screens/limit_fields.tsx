@@ -2,7 +2,7 @@
 
 import { useState, type ReactElement } from 'react';
 import type { Field } from '../form';
-import { expecting, TextField } from '../parts/fields';
+import { NumberField, TextField } from '../parts/fields';
 import { SelectField } from '../parts/select';
 import { planLimits, usePlans } from '../plans/known_plans';
 import { useReading } from '../reading';
@@ -11,7 +11,8 @@ import { text } from '../text';
 import type { Key, Page } from '../types';
 import { systemWorkspace } from '../workspaces';
 import { AccountSearch, accountsPath } from './account_search';
-import { inheritedWindow, isCalendar, takesAnchor, type LimitForm } from './limit_form';
+import { inheritedWindow, isCalendar, overdraftUnits, takesAnchor } from './limit_form';
+import type { LimitForm } from './limit_form';
 import { anchorText, weekdays } from './quota';
 import { sharedKeyOf } from './shared_account';
 
@@ -24,9 +25,6 @@ interface Properties extends Field<LimitForm> {
   // The key's owner decides its account.
   hidesAccount?: boolean;
 }
-
-const wholeNumber = () =>
-  ({ inputMode: 'numeric', ...expecting('[0-9]+', text.wholeNumber) } as const);
 
 export function LimitFields({ workspace, kind, hidesAccount, ...field }: Properties): ReactElement {
   const { form, change } = field;
@@ -52,9 +50,8 @@ export function LimitFields({ workspace, kind, hidesAccount, ...field }: Propert
       <BillingDay {...field} {...{ plan, isCustomer }} />
       <RateFields {...field} name="rate" usual={plan?.rateLimit ? text.planLimit : usualRate} />
       {kind === 'plan' && <RateFields {...field} name="keyRate" usual={text.newKeyRateDefault} />}
-      <TextField
+      <NumberField
         {...field}
-        {...wholeNumber()}
         name="quota"
         pointer="/quota/limit"
         label={text.keyQuota}
@@ -64,7 +61,7 @@ export function LimitFields({ workspace, kind, hidesAccount, ...field }: Propert
       {form.quota && workspace !== systemWorkspace && (
         <TextField
           {...field}
-          {...expecting('[0-9]+( ?%)?', text.overdraftForm)}
+          invalid={form.overdraft && overdraftUnits(form) === undefined ? text.overdraftForm : ''}
           name="overdraft"
           pointer="/quota/overdraft"
           label={text.overdraft}
@@ -98,9 +95,8 @@ function RateFields({ name, usual, ...field }: RateProperties): ReactElement {
   const label = (words: string): string => (name === 'rate' ? words : text.planPerKey(words));
   return (
     <>
-      <TextField
+      <NumberField
         {...field}
-        {...wholeNumber()}
         name={name}
         pointer={`/${name}Limit`}
         label={label(text.newKeyRate(text.span(window)))}

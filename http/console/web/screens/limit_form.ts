@@ -1,6 +1,7 @@
 // The limits of a key, customer or plan as people edit them, and the members of the request.
 
-import type { Plan, Quota } from '../schema';
+import type { Plan } from '../schema';
+import { numberOrText, readNumber } from '../text/formats';
 import type { Key } from '../types';
 
 export interface LimitForm {
@@ -77,13 +78,18 @@ export function customerLimitsOf(of: Partial<Key>): LimitForm {
 
 const overdraftMax = 1e9;
 
+// Undefined if the field is empty or unreadable.
+export function overdraftUnits({ overdraft, quota }: LimitForm): number | undefined {
+  const entered = readNumber(overdraft.replace(/%\s*$/, ''));
+  if (entered === undefined || !overdraft.includes('%')) return entered;
+  return Math.min(Math.ceil(((readNumber(quota) ?? 0) * entered) / 100), overdraftMax);
+}
+
 // An overdraft replaces a lease. Older nodes refuse the member, so it is sent only if needed.
-function overdraftOf({ overdraft, quota, isOverride }: LimitForm, old: LimitForm): Partial<Quota> {
-  const entered = parseInt(overdraft, 10);
-  const share = Math.min(Math.ceil((Number(quota) * entered) / 100), overdraftMax);
-  const units = overdraft.includes('%') ? share : entered;
+function overdraftOf(form: LimitForm, old: LimitForm): object {
+  const units = overdraftUnits(form) ?? form.overdraft;
   if (units) return { overdraft: units, lease: null };
-  if (units === 0 && isOverride) return { overdraft: 0 };
+  if (units === 0 && form.isOverride) return { overdraft: 0 };
   return old.overdraft ? { overdraft: null } : {};
 }
 
@@ -92,12 +98,14 @@ function membersOf(form: LimitForm, old = form): Record<string, unknown> {
   const anchor = takesAnchor(form.window) ? form.anchor.trim() || null : undefined;
   const isInherited = form.window === inheritedWindow;
   const period = isInherited ? {} : { window: form.window || null, timeZone, anchor };
+  const limitOf = (entered: string, rest: object): object | null =>
+    entered ? { limit: numberOrText(entered), ...rest } : null;
   return {
     plan: form.plan || null,
     billingAnchor: form.billingAnchor || null,
-    rateLimit: form.rate ? { limit: Number(form.rate), window: form.rateWindow } : null,
-    keyRateLimit: form.keyRate ? { limit: Number(form.keyRate), window: form.keyRateWindow } : null,
-    quota: form.quota ? { limit: Number(form.quota), ...period, ...overdraftOf(form, old) } : null,
+    rateLimit: limitOf(form.rate, { window: form.rateWindow }),
+    keyRateLimit: limitOf(form.keyRate, { window: form.keyRateWindow }),
+    quota: limitOf(form.quota, { ...period, ...overdraftOf(form, old) }),
     account: form.account || null,
     allowedOrigins: words(form.origins),
   };

@@ -77,13 +77,21 @@ export function QuotaUsed({ of }: { of: Key }): ReactElement | null {
           {credits < 0 ? text.quotaDebt : text.quotaCredits}: {number(Math.abs(credits))}
         </p>
       )}
-      <p>
-        {text.quotaRemaining}: {number(remaining)}
-      </p>
-      {quota.overdraft && (
+      {remaining > 0 ? (
         <p>
-          {text.overdraft}: {number(quota.overdraft)}
+          {text.quotaRemaining}: {number(remaining)}
         </p>
+      ) : (
+        <p className="error">{text.quotaSpent}</p>
+      )}
+      {/* Beside a used-up quota, the overdraft would look like units that are left. */}
+      {remaining > 0 && !!quota.overdraft && (
+        <>
+          <p>
+            {text.overdraft}: {number(quota.overdraft)}
+          </p>
+          <p className="muted small">{text.overdraftMeaning}</p>
+        </>
       )}
       {resetsAt && (
         <p>

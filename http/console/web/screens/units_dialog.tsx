@@ -4,13 +4,14 @@ import type { ReactElement } from 'react';
 import { customerName, customersFormat } from '../customers/record';
 import { useForm } from '../form';
 import { Ask, Reason } from '../parts/ask';
-import { expecting, TextField } from '../parts/fields';
+import { NumberField } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
 import { metersOf } from '../plans/named_limits';
 import type { RefundResult } from '../schema';
 import { announce } from '../store';
 import { text } from '../text';
+import { readNumber } from '../text/formats';
 import type { Key } from '../types';
 import { namedQuotasOf, quotaOf } from './quota';
 
@@ -49,7 +50,9 @@ export function UnitsDialog(properties: Properties): ReactElement {
   const member = isCredit ? 'units' : 'cost';
   const name = customerName(item);
   const send = async (): Promise<void> => {
-    const units = Number(form.units) * (kind === 'withdraw' ? -1 : 1);
+    const entered = readNumber(form.units);
+    if (entered === undefined) return;
+    const units = entered * (kind === 'withdraw' ? -1 : 1);
     const onMeter = isCredit ? { units, meter } : { meters: { [meter]: units } };
     const amount = meter === 'cost' ? { [member]: units } : onMeter;
     const body = { ...amount, reason: form.reason.trim() || undefined };
@@ -71,15 +74,13 @@ export function UnitsDialog(properties: Properties): ReactElement {
           onChange={(chosen) => field.change({ meter: chosen })}
         />
       )}
-      <TextField
+      <NumberField
         {...field}
         name="units"
         pointer={`/${member}`}
         label={isCredit ? text.quotaCredits : text.quotaUnits}
         help={helpFor(properties)}
         required
-        inputMode="numeric"
-        {...expecting('[0-9]+', text.wholeNumber)}
       />
       <Reason {...field} />
       {kind === 'withdraw' && !item.customerSince && <FormatNote needs={customersFormat} />}

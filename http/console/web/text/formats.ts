@@ -25,6 +25,7 @@ const few = {
     optional: 'optional',
     copy: 'Copy',
     copied: 'Copied',
+    wholeNumber: 'Enter a whole number, such as 50000 or',
   },
   es: {
     justNow: 'ahora mismo',
@@ -33,6 +34,7 @@ const few = {
     optional: 'opcional',
     copy: 'Copiar',
     copied: 'Copiado',
+    wholeNumber: 'Escriba un número entero, como 50000 o',
   },
 };
 
@@ -70,6 +72,23 @@ export function number(value: number): string {
   return formatter(Intl.NumberFormat, {}).format(value);
 }
 
+// Reads a whole number: plain digits, or groups that are separated by spaces or as `number` does.
+// Other separators are refused, because "50.000" is fifty in English and fifty thousand in Spanish.
+export function readNumber(entered: string): number | undefined {
+  const plain = (words: string): string => words.trim().replace(/\s/g, ' ').replace(/’/g, "'");
+  const typed = plain(entered);
+  const value = Number(typed.replace(/\D/g, ''));
+  const inThrees = (separator: string): string => `${value}`.replace(/\B(?=(...)+$)/g, separator);
+  const separator = plain(number(1e6)).replace(/\d/g, '')[0];
+  const spellings = [plain(number(value)), inThrees(separator), inThrees(' ')];
+  const isClear = /^\d+$/.test(typed) || spellings.includes(typed);
+  return isClear && Number.isSafeInteger(value) ? value : undefined;
+}
+
+// For a request. Unreadable text goes as it is, so that the server rejects it. NaN would be sent as
+// null, which removes a limit.
+export const numberOrText = (entered: string): number | string => readNumber(entered) ?? entered;
+
 // "1 key", "3 keys"
 export function count(value: number, one: string, many: string): string {
   return `${number(value)} ${value === 1 ? one : many}`;
@@ -101,6 +120,12 @@ export function dayRange(from: string, until: string, timeZone: string): string 
 
 export function clock(time: string | number): string {
   return written(time, { hour: '2-digit', minute: '2-digit' });
+}
+
+// To the second, for events that follow each other closely.
+export function instant(time: string): string {
+  const isToday = new Date(time).toDateString() === new Date().toDateString();
+  return written(time, { dateStyle: isToday ? undefined : 'medium', timeStyle: 'medium' });
 }
 
 const minute = 60e3;

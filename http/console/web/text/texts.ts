@@ -110,7 +110,7 @@ export const text = {
   problemSendAgain: t('Send it again', 'Reenviar'),
   problemForbidden: t('You are not allowed to do this.', 'No hay permiso para hacer esto.'),
   problemNotFound: t(
-    'There is no such entry, or you may not see it.',
+    'This doesn’t exist, or you may not see it.',
     'No existe, o no hay permiso para verlo.',
   ),
   problemChanged: t(
@@ -175,10 +175,6 @@ export const text = {
   ),
   whoAnonymous: t('Anonymous', 'Anónimo'),
   whoUnknown: t('admin key or session', 'clave de administración o sesión'),
-  wholeNumber: t(
-    'Enter a whole number without separators, such as 1000.',
-    'Escribir un número entero sin separadores, como 1000.',
-  ),
   problemLacksScope: (scope: string) =>
     t(
       `For this page, your admin key also needs the scope ${scope}.`,
@@ -212,7 +208,7 @@ export const text = {
     year: t('This year', 'Este año'),
   },
 
-  // # The list of keys, a new key, and its secret
+  // # The list of keys, a new key, and its token
   keysTitle: t('API keys', 'Claves de API'),
   keysWorkspace: t('Workspace', 'Espacio'),
   keysCreate: t('New API key', 'Nueva clave de API'),
@@ -224,7 +220,7 @@ export const text = {
   keysAnyEnvironment: t('Any environment', 'Cualquier entorno'),
   keysExpiring: t('Expiring within 7 days', 'Caducan en 7 días'),
   keysUnused: t('Unused for 90 days', 'Sin uso en 90 días'),
-  keysStale: t('Not rotated for 6 months', 'Sin renovar en 6 meses'),
+  keysStale: t('Not rotated for 6 months', 'Sin rotar en 6 meses'),
   keysClear: t('Clear filters', 'Quitar filtros'),
   keysCaption: (workspace: string) =>
     t(`API keys of ${workspace}`, `Claves de API de ${workspace}`),
@@ -250,8 +246,8 @@ export const text = {
   keysEmpty: (workspace: string) =>
     t(
       `A key lets a program use the ${workspace} API. Choose what it may do. ` +
-        'It is shown only once.',
-      `Con una clave, un programa usa la API de ${workspace}. El secreto se muestra una sola vez.`,
+        'Its token is shown only once.',
+      `Con una clave, un programa usa la API de ${workspace}. El token se muestra una sola vez.`,
     ),
   keysEmptyAuditor: t(
     'Nobody has created a key in this workspace.',
@@ -272,20 +268,20 @@ export const text = {
     'Este token pertenece a la clave {key}.',
   ),
   keysTokenReplaced: t(
-    'This is a replaced secret of {key}. It is no longer accepted.',
-    'Es un secreto ya sustituido de {key}. Ya no se acepta.',
+    'This is a replaced token of {key}. It is no longer accepted.',
+    'Es un token ya sustituido de {key}. Ya no se acepta.',
   ),
   keysTokenUnknown: t(
-    'No key that you may see has this secret.',
-    'Ninguna clave visible tiene este secreto.',
+    'No key that you may see has this token.',
+    'Ninguna clave visible tiene este token.',
   ),
   keysTokenPrivate: t(
-    'The secret was not sent: the browser looked up its digest.',
-    'El secreto no se envió: el navegador buscó solo su huella.',
+    'The token was not sent: the browser looked up its digest.',
+    'El token no se envió: el navegador buscó solo su huella.',
   ),
   keysTokenSent: t(
-    'Some imported keys have no digest yet, so the server got the secret. It keeps no copy.',
-    'Hay claves importadas sin huella: el servidor recibió el secreto, y no lo guarda.',
+    'Some imported keys have no digest yet, so the server got the token. It keeps no copy.',
+    'Hay claves importadas sin huella: el servidor recibió el token, y no lo guarda.',
   ),
   keysAsOwner: t('Search for an owner of this name', 'Buscar un propietario con este nombre'),
   newKeyOwnerHelp: t(
@@ -340,61 +336,61 @@ export const text = {
   newKeyBelong: t('belong to {owner}', 'pertenece a {owner}'),
   newKeySubmit: t('Create key', 'Crear clave'),
   newKeyCurl: t('Copy as curl', 'Copiar como curl'),
-  revealTitle: t('Store this key now', 'Guardar esta clave ahora'),
+  revealTitle: t('Store this token now', 'Guardar este token ahora'),
   revealHelp: t(
     'It is shown only this once. keyledger keeps just its digest.',
     'Se muestra solo esta vez. keyledger conserva únicamente su huella.',
   ),
   revealExpired: t(
     'This key has expired, so the token is denied. Give the key a later expiry.',
-    'La clave caducó y el token se rechaza. Amplíe su caducidad.',
+    'La clave caducó y el token se deniega. Amplíe su caducidad.',
   ),
   revealSuspended: t(
     'This key is suspended, so the token is denied until you resume it.',
-    'La clave está suspendida: el token se rechaza hasta que la reanude.',
+    'La clave está suspendida: el token se deniega hasta que la reanude.',
   ),
   revealPending: t(
     'The token is denied until the key’s start time.',
-    'El token se rechaza hasta la fecha de inicio de la clave.',
+    'El token se deniega hasta la fecha de inicio de la clave.',
   ),
   revealAccount: t(
     'The token is denied until you resume or extend the key’s customer or account.',
-    'El token se rechaza hasta que reanude o prorrogue el cliente o la cuenta de la clave.',
+    'El token se deniega hasta que reanude o prorrogue el cliente o la cuenta de la clave.',
   ),
-  revealLabel: t('The new key', 'La nueva clave'),
-  revealCopy: t('Copy key', 'Copiar clave'),
+  revealLabel: t('The new token', 'El nuevo token'),
+  revealCopy: t('Copy token', 'Copiar token'),
   revealManual: t(
-    'The browser did not allow copying. The key is selected: press Ctrl+C or ⌘C.',
-    'El navegador no permitió copiar. La clave está seleccionada: pulsar Ctrl+C o ⌘C.',
+    'The browser did not allow copying. The text is selected: press Ctrl+C or ⌘C.',
+    'El navegador no permitió copiar. El texto está seleccionado: pulsar Ctrl+C o ⌘C.',
   ),
   revealTry: t('Try it', 'Probarla'),
   revealWaiting: t('Waiting for the first use…', 'A la espera del primer uso…'),
   revealUsed: t('It works: the key was just used.', 'Funciona: la clave se acaba de usar.'),
-  revealDone: t('I have stored the key', 'La clave está guardada'),
+  revealDone: t('I have stored the token', 'El token está guardado'),
   revealLeave: t(
-    'Have you stored the key? It can’t be shown again.',
-    '¿Está guardada la clave? No se puede volver a mostrar.',
+    'Have you stored it? It can’t be shown again.',
+    '¿Está guardado? No se puede volver a mostrar.',
   ),
   revealLostTitle: t(
-    'The key was created, but its secret was lost on the way',
-    'La clave se creó, pero su secreto se perdió por el camino',
+    'The key was created, but its token was lost on the way',
+    'La clave se creó, pero su token se perdió por el camino',
   ),
   revealLost: t(
-    'The connection broke before the answer arrived. Make a new secret to use the key.',
-    'La conexión se cortó antes de la respuesta. Para usar la clave hace falta otro secreto.',
+    'The connection broke before the answer arrived. Create a new token to use the key.',
+    'La conexión se cortó antes de la respuesta. Para usar la clave hace falta otro token.',
   ),
-  revealLostAction: t('Make a new secret', 'Crear otro secreto'),
+  revealLostAction: t('Create a new token', 'Crear otro token'),
   keysFlags: {
     neverExpires: t(['Never expires', 'Has an expiry'], ['Sin caducidad', 'Con caducidad']),
     fullAccess: t(['Full access', 'Limited access'], ['Acceso total', 'Acceso limitado']),
-    refused: t(['Being refused', 'Not being refused'], ['Con rechazos', 'Sin rechazos']),
+    refused: t(['Being denied', 'Not being denied'], ['Con denegaciones', 'Sin denegaciones']),
     revokedTried: t(
       ['Revoked, still tried', 'Not tried since revocation'],
       ['Revocada, con intentos', 'Sin intentos tras revocarla'],
     ),
     oldSecretInUse: t(
-      ['Old secret in use', 'No old secret in use'],
-      ['Secreto anterior en uso', 'Sin secreto anterior en uso'],
+      ['Old token in use', 'No old token in use'],
+      ['Token anterior en uso', 'Sin token anterior en uso'],
     ),
     hasAccount: t(['In an account', 'Without an account'], ['En una cuenta', 'Sin cuenta']),
   } as Record<string, [yes: string, no: string] | undefined>,
@@ -407,7 +403,7 @@ export const text = {
     unusedSince: t('Unused since', 'Sin uso desde'),
     usedSince: t('Used since', 'Con uso desde'),
     expiresBefore: t('Expires before', 'Caduca antes de'),
-    rotatedBefore: t('Not rotated since', 'Sin renovar desde'),
+    rotatedBefore: t('Not rotated since', 'Sin rotar desde'),
   } as Record<string, string | undefined>,
   keysQuotaFrom: (percent: string) => t(`Quota ${percent}% used`, `Cuota al ${percent} %`),
   keysUnusedDays: t('Days unused', 'Días sin uso'),
@@ -477,8 +473,8 @@ export const text = {
   },
   manyHelp: {
     suspend: t(
-      'Their requests are refused until somebody resumes them. They keep their secrets.',
-      'Sus solicitudes se rechazan hasta que alguien las reanude. Conservan sus secretos.',
+      'Their requests are denied until somebody resumes them. They keep their tokens.',
+      'Sus solicitudes se deniegan hasta que alguien las reanude. Conservan sus tokens.',
     ),
     resume: t(
       'These suspended keys work again, unless they have expired.',
@@ -489,8 +485,8 @@ export const text = {
       'Se sustituye la caducidad de cada clave, aunque fuera anterior.',
     ),
     revoke: t(
-      'Requests are refused at once, and this can’t be undone.',
-      'Sus solicitudes se rechazan de inmediato. No se puede deshacer.',
+      'Requests are denied at once, and this can’t be undone.',
+      'Sus solicitudes se deniegan de inmediato. No se puede deshacer.',
     ),
   },
   manyRevived: (keys: number) =>
@@ -536,26 +532,26 @@ export const text = {
   },
   manyLifetime: (lifetime: string, name: string, latest: string) =>
     t(
-      `This workspace limits a secret’s lifetime to ${lifetime}. ${name} has the oldest secret, ` +
+      `This workspace limits a token’s lifetime to ${lifetime}. ${name} has the oldest token, ` +
         `and must expire by ${latest}.`,
-      `Este espacio limita la vida de un secreto a ${lifetime}. ${name} tiene el más antiguo, ` +
+      `Este espacio limita la vida de un token a ${lifetime}. ${name} tiene el más antiguo, ` +
         `y debe caducar a más tardar el ${latest}.`,
     ),
   keysOwnQuota: (percent: string) =>
     t(`Own quota at ${percent}% or more`, `Cuota propia al ${percent} % o más`),
 
   // # The page of a key and its dialogs
-  keyRotate: t('Rotate…', 'Renovar…'),
+  keyRotate: t('Rotate…', 'Rotar…'),
   keyRetire: t('End now…', 'Terminar ahora…'),
   keyRetired: (event: string) =>
     t(
-      `No node accepts the old secret any more. Event ${event}.`,
-      `Ningún nodo acepta ya el secreto anterior. Evento ${event}.`,
+      `No node accepts the old token any more. Event ${event}.`,
+      `Ningún nodo acepta ya el token anterior. Evento ${event}.`,
     ),
   keySuspend: t('Suspend…', 'Suspender…'),
   keyResume: t('Resume', 'Reanudar'),
   keyRevoke: t('Revoke…', 'Revocar…'),
-  keySecrets: t('Secrets', 'Secretos'),
+  keySecrets: t('Tokens', 'Tokens'),
   keySince: t('created {time}', 'creado {time}'),
   keyEnds: t('ends {time}', 'termina {time}'),
   keyEnded: t('ended {time}', 'terminó {time}'),
@@ -568,11 +564,11 @@ export const text = {
   keyChecks: (value: number) =>
     t(count(value, 'check', 'checks'), count(value, 'consulta', 'consultas')),
   keyRefused: (value: number) =>
-    t(`${number(value)} refused`, count(value, 'rechazada', 'rechazadas')),
-  keyAllAllowed: t('none refused', 'ninguna rechazada'),
+    t(`${number(value)} denied`, count(value, 'denegada', 'denegadas')),
+  keyAllAllowed: t('none denied', 'ninguna denegada'),
   keyNotUsed: t('Not used in this period', 'Sin uso en este período'),
   keyTable: t('Show as a table', 'Mostrar como tabla'),
-  keyGroups: t('Show by secret and scope', 'Mostrar por secreto y permiso'),
+  keyGroups: t('Show by token and scope', 'Mostrar por token y permiso'),
   keyGroupScope: t('Scope asked for', 'Permiso pedido'),
   keyGroupNoScope: t('None', 'Ninguno'),
   keyGroupsSince: (time: string) => t(`Counted since ${time}.`, `Contado desde el ${time}.`),
@@ -583,7 +579,7 @@ export const text = {
     ),
   keyTime: t('Time', 'Hora'),
   keyAllowed: t('Allowed', 'Aceptadas'),
-  keyRefusedHead: t('Refused', 'Rechazadas'),
+  keyRefusedHead: t('Denied', 'Denegadas'),
   keyNoOwnLimit: t('None of its own', 'Sin límite propio'),
   keyRateLimit: t('Rate limit', 'Límite de frecuencia'),
   keyRate: (limit: string, window: string) =>
@@ -616,7 +612,7 @@ export const text = {
       `Ningún nodo acepta ya ${value === 1 ? 'la clave' : `las ${value} claves`}. Evento ${event}.`,
     ),
   keyEverywhereBy: (time: string) =>
-    t(`All will refuse it by ${time}.`, `Todos la rechazarán a más tardar el ${time}.`),
+    t(`All will deny it by ${time}.`, `Todos la denegarán a más tardar el ${time}.`),
   keyNotEverywhere: (name: string, nodes: string) =>
     t(
       `${name} is revoked, but these nodes may still accept it for a while: ${nodes}.`,
@@ -636,38 +632,38 @@ export const text = {
     rate_limited: t('too many requests', 'demasiadas solicitudes'),
     quota_exceeded: t('quota used up', 'cuota agotada'),
   } as Record<string, string>,
-  dialogsRotateTitle: (name: string) => t(`Rotate ${name}`, `Renovar ${name}`),
+  dialogsRotateTitle: (name: string) => t(`Rotate ${name}`, `Rotar ${name}`),
   dialogsRotateHelp: t(
-    'A new secret is made now. How long should the old one, {hint}, still be accepted?',
-    'Se crea un secreto nuevo. ¿Cuánto tiempo se acepta aún el anterior, {hint}?',
+    'The key gets a new token. How long should the old one, {hint}, still be accepted?',
+    'Se crea un token nuevo. ¿Cuánto tiempo se acepta aún el anterior, {hint}?',
   ),
-  dialogsGrace: t('The old secret ends', 'El secreto anterior termina'),
+  dialogsGrace: t('The old token ends', 'El token anterior termina'),
   dialogsHour: t('1 hour', '1 hora'),
   dialogsEndsNow: t(
-    'Programs that still use the old secret are refused at once.',
-    'Los programas con el secreto anterior se rechazan de inmediato.',
+    'Programs that still use the old token are denied at once.',
+    'Los programas con el token anterior se deniegan de inmediato.',
   ),
   dialogsEndsAt: t('It ends {time}.', 'Termina {time}.'),
   dialogsLastUse: t('It was last used {time}.', 'Último uso: {time}.'),
   dialogsNeverUsed: t('It has never been used.', 'No se ha usado nunca.'),
-  dialogsRotate: t('Rotate key', 'Renovar clave'),
+  dialogsRotate: t('Rotate key', 'Rotar clave'),
   dialogsRetireTitle: (value: number) =>
     t(
-      value === 1 ? 'End the old secret now?' : `End the ${value} old secrets now?`,
-      value === 1 ? '¿Terminar el secreto anterior?' : `¿Terminar ${value} secretos anteriores?`,
+      value === 1 ? 'End the old token now?' : `End the ${value} old tokens now?`,
+      value === 1 ? '¿Terminar el token anterior?' : `¿Terminar ${value} tokens anteriores?`,
     ),
   dialogsRetire: t('End now', 'Terminar ahora'),
   dialogsSuspendTitle: (name: string) => t(`Suspend ${name}`, `Suspender ${name}`),
   dialogsSuspendHelp: t(
-    'Its requests are refused until somebody resumes it. It keeps its secret.',
-    'Sus solicitudes se rechazan hasta que alguien la reanude. Conserva su secreto.',
+    'Its requests are denied until somebody resumes it. It keeps its token.',
+    'Sus solicitudes se deniegan hasta que alguien la reanude. Conserva su token.',
   ),
   dialogsSuspend: t('Suspend key', 'Suspender clave'),
   dialogsRevokeTitle: (name: string) =>
-    t(`Revoke ${name} for good?`, `¿Revocar ${name} para siempre?`),
+    t(`Revoke ${name} permanently?`, `¿Revocar ${name} definitivamente?`),
   dialogsRevokeHelp: t(
-    'Requests are refused at once, and this can’t be undone.',
-    'Sus solicitudes se rechazan de inmediato. No se puede deshacer.',
+    'Requests are denied at once, and this can’t be undone.',
+    'Sus solicitudes se deniegan de inmediato. No se puede deshacer.',
   ),
   dialogsRevoke: t('Revoke key', 'Revocar clave'),
   dialogsInstead: t('Suspend instead', 'Solo suspender'),
@@ -682,13 +678,13 @@ export const text = {
     'Está en uso. Para confirmar, escribir {name}',
   ),
   dialogsWaiting: t(
-    'Waiting until every node refuses it. This takes up to a minute if a node is down…',
-    'Esperando a que todos los nodos la rechacen. Si uno está caído, hasta un minuto…',
+    'Waiting until every node denies it. This takes up to a minute if a node is down…',
+    'Esperando a que todos los nodos la denieguen. Si uno está caído, hasta un minuto…',
   ),
   dialogsRevokeManyTitle: (value: number) =>
     t(
-      `Revoke ${count(value, 'key', 'keys')} for good?`,
-      `¿Revocar ${count(value, 'clave', 'claves')} para siempre?`,
+      `Revoke ${count(value, 'key', 'keys')} permanently?`,
+      `¿Revocar ${count(value, 'clave', 'claves')} definitivamente?`,
     ),
   dialogsRevokeMany: (value: number) =>
     t(`Revoke ${count(value, 'key', 'keys')}`, `Revocar ${count(value, 'clave', 'claves')}`),
@@ -697,17 +693,22 @@ export const text = {
     'Algunas se usaron en las últimas 24 horas. Para confirmar, escribir {name}',
   ),
   whyAsk: t('Why?', '¿Por qué?'),
-  whyTitle: t('Why checks are refused', 'Por qué se rechazan consultas'),
+  whyTitle: t('Why checks are denied', 'Por qué se deniegan consultas'),
   whyScopes: t('Scopes asked for', 'Permisos pedidos'),
   whyAddress: t('Address of the client', 'Dirección del cliente'),
-  whySecret: t('Secret', 'Secreto'),
+  whySecret: t('Token', 'Token'),
   whyCheck: t('Check', 'Comprobar'),
   whyPasses: t(
     'Such a check passes now, if it stays within the rate limits and the quota.',
     'Una consulta así se acepta ahora, si no supera los límites ni la cuota.',
   ),
   whyRefused: (reason: string) =>
-    t(`Such a check is refused now: ${reason}.`, `Una consulta así se rechaza ahora: ${reason}.`),
+    t(`Such a check is denied now: ${reason}.`, `Una consulta así se deniega ahora: ${reason}.`),
+  whyRecently: (causes: string) =>
+    t(
+      `But checks of this key were denied in the last 5 minutes: ${causes}.`,
+      `Pero en los últimos 5 minutos se denegaron consultas de esta clave: ${causes}.`,
+    ),
   whyApplies: t('Applies', 'Se da'),
   whyEvent: t('Setting, and who changed it last', 'Ajuste y quién lo cambió por última vez'),
   whyResults: {
@@ -716,6 +717,35 @@ export const text = {
     not_asked: t('Not asked', 'No se pide'),
     not_reached: t('Not reached', 'Sin evaluar'),
   },
+
+  // # The recent checks of a key or customer
+  recentTitle: t('Recent checks', 'Consultas recientes'),
+  recentOnlyDenied: t('Only denied', 'Solo denegadas'),
+  recentResult: t('Result', 'Resultado'),
+  recentScope: t('Scope', 'Permiso'),
+  recentCost: t('Cost', 'Coste'),
+  recentAllowed: t('Allowed', 'Aceptada'),
+  recentDenied: t('Denied', 'Denegada'),
+  recentVarious: t('Various', 'Varios'),
+  recentDerived: t('Derived from the token', 'Derivado del token'),
+  recentFirst: t('First of these checks', 'Primera de estas consultas'),
+  recentRecorded: t('Recorded', 'Registrado'),
+  recentNone: t('No checks are on record.', 'No hay consultas registradas.'),
+  recentNoneDenied: t('No denials are on record.', 'No hay denegaciones registradas.'),
+  recentNoneYet: t(
+    'The newest events hold none. Show more to search older ones.',
+    'No hay ninguna en los últimos eventos. «Mostrar más» busca en los anteriores.',
+  ),
+  recentGap: (from: string, until: string) =>
+    t(
+      `Checks may be missing between ${from} and ${until}.`,
+      `Pueden faltar consultas entre ${from} y ${until}.`,
+    ),
+  recentRemoved: (day: string) =>
+    t(
+      `The retention rule has removed single checks from before ${day}.`,
+      `La regla de conservación eliminó las consultas individuales anteriores al ${day}.`,
+    ),
 
   // # Quotas, credits, accounts and allowed origins
   quotaPer: (window: string) => windows[window] ?? t(`per ${span(window)}`, `cada ${span(window)}`),
@@ -729,6 +759,14 @@ export const text = {
     'Enter a whole number or a percentage, such as 1%.',
     'Escriba un número entero o un porcentaje, como 1%.',
   ),
+  overdraftMeaning: t(
+    'Lets nodes answer without the leader. It doesn’t raise the quota.',
+    'Permite a los nodos responder sin el líder. No aumenta la cuota.',
+  ),
+  quotaSpent: t(
+    'Quota used up: checks that cost units are denied.',
+    'Cuota agotada: se deniegan las consultas que cuestan unidades.',
+  ),
   quotaRemaining: t('Remaining', 'Disponible'),
   quotaResets: t('Resets', 'Se reinicia'),
   quotaCredits: t('Credits', 'Créditos'),
@@ -738,7 +776,7 @@ export const text = {
   changeRefunded: t('Refunded', 'Reembolso'),
   changeDebtPaid: t('Debt paid', 'Deuda saldada'),
   changeAdjusted: t('Statement adjusted', 'Extracto ajustado'),
-  historyUses: t('Checks and charges (not verified)', 'Consultas y cargos (sin verificar)'),
+  historyUses: t('Billing events (not verified)', 'Eventos de facturación (sin verificar)'),
   accountsTitle: t('Accounts', 'Cuentas'),
   accountsFind: t('Find an account', 'Buscar una cuenta'),
   accountsNone: t('None', 'Ninguna'),
@@ -762,7 +800,7 @@ export const text = {
     KeyCreated: t('Created', 'Creación'),
     KeyScoped: t('Scopes changed', 'Cambio de permisos'),
     KeyChanged: t('Settings changed', 'Cambio de ajustes'),
-    KeyRotated: t('Rotated', 'Renovación'),
+    KeyRotated: t('Rotated', 'Rotación'),
     KeyRehashed: t('Imported hash replaced', 'Hash importado sustituido'),
     KeySuspended: t('Suspended', 'Suspensión'),
     KeyResumed: t('Resumed', 'Reactivación'),
@@ -820,14 +858,14 @@ export const text = {
   changeRenamed: t('Renamed from {before} to {after}', 'Cambio de nombre: de {before} a {after}'),
   changeSettings: (names: string) => t(`Changed: ${names}`, `Cambio de ${names}`),
   changeRotatedNow: t(
-    'Rotated. The old secret ended immediately',
-    'Renovación. El secreto anterior dejó de valer en el acto',
+    'Rotated. The old token ended immediately',
+    'Rotación. El token anterior dejó de valer en el acto',
   ),
-  changeRetired: t('Old secret ended early', 'Fin anticipado del secreto anterior'),
+  changeRetired: t('Old token ended early', 'Fin anticipado del token anterior'),
   changeRotatedUntil: (time: string) =>
     t(
-      `Rotated. Old secret valid until ${time}`,
-      `Renovación. Vencimiento del secreto anterior: ${time}`,
+      `Rotated. Old token valid until ${time}`,
+      `Rotación. Vencimiento del token anterior: ${time}`,
     ),
   changeChecked: (checks: number) =>
     t(
@@ -1130,7 +1168,7 @@ export const text = {
     all: t('all changes', 'todos los cambios'),
     created: t('new keys', 'claves nuevas'),
     granted: t('changed scopes and settings', 'cambios de permisos y ajustes'),
-    rotated: t('rotated keys', 'claves renovadas'),
+    rotated: t('rotated keys', 'claves rotadas'),
     ended: t('revoked and suspended keys', 'claves revocadas y suspendidas'),
     workspaces: t('changed workspaces', 'cambios de espacios'),
     webhooks: t('changed webhooks', 'webhooks modificados'),
@@ -1162,6 +1200,7 @@ export const text = {
     '/v1/backups': t('Backup of the ledger', 'Copia de seguridad del registro'),
     '/v1/events': t('List of events', 'Lista de eventos'),
     '/v1/keys/{id}': t('{key}, as it was earlier', '{key}, en un momento anterior'),
+    '/v1/keys/{id}/checks': t('Recent checks of {key}', 'Consultas recientes de {key}'),
     '/v1/keys/{id}/events': t('History of {key}', 'Historial de {key}'),
     '/v1/keys/{id}/explanation': t(
       'Explanation of checks of {key}',
@@ -1408,7 +1447,7 @@ export const text = {
     'If a node has lost contact with the cluster',
     'Si un nodo pierde el contacto con el clúster',
   ),
-  workspacesStaleDeny: t('refuse all checks', 'rechaza todas las consultas'),
+  workspacesStaleDeny: t('deny all checks', 'deniega todas las consultas'),
   workspacesStaleFor: t('Keep answering for at most', 'Seguir respondiendo como máximo'),
   workspacesStaleForHelp: t(
     'A revoked key can work there for this long. Empty means no limit.',
@@ -1529,7 +1568,7 @@ export const text = {
   barWorkspace: t('Current workspace', 'Espacio actual'),
   workspaceUnknown: (slug: string) =>
     t(
-      `There is no workspace “${slug}”, or you may not see it.`,
+      `The workspace “${slug}” doesn’t exist, or you may not see it.`,
       `El espacio «${slug}» no existe, o falta el permiso.`,
     ),
   workspacesUnused: t('Suspend unused keys after', 'Suspender las claves sin uso tras'),
@@ -1603,7 +1642,7 @@ export const text = {
   offboardLeft: t('Access that came from them', 'Accesos que proceden de este'),
   offboardRest: t('Offboard…', 'Dar de baja…'),
   offboardStays: t('stays; review it', 'se conserva; revíselo'),
-  offboardEnd: t('End these too, for good', 'Anular también estos, para siempre'),
+  offboardEnd: t('End these too, permanently', 'Anular también estos definitivamente'),
   offboardWidened: t('End what they widened', 'Anular lo que amplió'),
   offboardRules: t(
     'Remove their sign-on rules and sign everybody out',
@@ -1782,7 +1821,7 @@ export const text = {
   noticeTypes: {
     'api_key.created': t('Key created', 'Clave creada'),
     'api_key.updated': t('Key changed', 'Clave modificada'),
-    'api_key.rotated': t('Key rotated', 'Clave renovada'),
+    'api_key.rotated': t('Key rotated', 'Clave rotada'),
     'api_key.suspended': t('Key suspended', 'Clave suspendida'),
     'api_key.resumed': t('Key resumed', 'Clave reactivada'),
     'api_key.revoked': t('Key revoked', 'Clave revocada'),
@@ -1879,6 +1918,7 @@ export const text = {
     'Until the old secret ends, notices are signed with both.',
     'Hasta que termine el secreto anterior, los avisos se firman con ambos.',
   ),
+  webhookGrace: t('The old secret ends', 'El secreto anterior termina'),
   webhookPaused: t('Paused until', 'En pausa hasta'),
   webhookHeaders: t('Headers', 'Cabeceras'),
   webhookHeadersSet: t('Set headers and credentials', 'Definir cabeceras y credenciales'),
@@ -1990,13 +2030,51 @@ export const text = {
   // # The cluster
   clusterSingle: t('This server runs alone.', 'Este servidor funciona solo.'),
   clusterSingleHelp: t(
-    'If it stops, no key can be checked. With three nodes, the service survives the loss of one.',
-    'Si se detiene, no se puede comprobar ninguna clave. Con tres nodos, puede faltar uno.',
+    'It takes three voting nodes to keep checking keys when any one of them stops.',
+    'Hacen falta tres nodos votantes para seguir comprobando claves si uno se detiene.',
   ),
-  clusterSingleCommand: t(
-    'To add a node, start it with the address of this one:',
-    'Para añadir un nodo, se inicia con la dirección de este:',
+  clusterPair: t('This cluster has only two nodes.', 'Este clúster solo tiene dos nodos.'),
+  joinTitle: t('Add a node', 'Añadir un nodo'),
+  joinFields: {
+    firstPeer: t('This server: address for other nodes', 'Este servidor: dirección entre nodos'),
+    api: t('New node: address of its API', 'Nuevo nodo: dirección de su API'),
+    peer: t('New node: address for other nodes', 'Nuevo nodo: dirección entre nodos'),
+    data: t('New node: data directory', 'Nuevo nodo: directorio de datos'),
+  },
+  joinIncomplete: t(
+    'Fill in every field. An address is a host and a port, such as 10.0.0.2:8480.',
+    'Complete todos los campos. Una dirección es un host y un puerto, como 10.0.0.2:8480.',
   ),
+  joinLoopback: t(
+    'Another machine can’t reach this server at a loopback address. Open the console at an ' +
+      'address that the new node can reach.',
+    'Otro equipo no llega a este servidor por una dirección local. Abra la consola en una ' +
+      'dirección accesible para el nuevo nodo.',
+  ),
+  joinSteps: {
+    certificates: t(
+      'Create the certificates of all nodes in one directory. Keep cluster.key off the nodes, ' +
+        'because they trust whatever it signs.',
+      'Cree los certificados de todos los nodos en un mismo directorio. Guarde cluster.key ' +
+        'fuera de los nodos, porque confían en todo lo que firma.',
+    ),
+    restart: t(
+      'Copy cluster.pem and the node-1 files to this server, and restart it with these flags ' +
+        'added. A temporary ledger (--dev) can’t be part of a cluster.',
+      'Copie cluster.pem y los archivos node-1 a este servidor y reinícielo añadiendo estas ' +
+        'opciones. Un registro temporal (--dev) no puede formar un clúster.',
+    ),
+    key: t(
+      'With your admin key in KEYLEDGER_TOKEN, create a key for joining.',
+      'Con su clave de administración en KEYLEDGER_TOKEN, cree una clave para unirse.',
+    ),
+    start: t(
+      'Copy the files that this command names to the new node, and run it there, without init. ' +
+        'If you have changed election_timeout, give the new node the same value.',
+      'Copie al nuevo nodo los archivos que nombra este comando y ejecútelo allí, sin init. ' +
+        'Si cambió election_timeout, use el mismo valor en el nuevo nodo.',
+    ),
+  },
   clusterWell: (voters: number) =>
     t(
       `All ${voters} voting nodes are available.`,
@@ -2033,7 +2111,7 @@ export const text = {
   ),
   clusterRemove: t('Remove…', 'Eliminar…'),
   clusterRemoveTitle: (name: string) =>
-    t(`Remove ${name} for good?`, `¿Eliminar ${name} para siempre?`),
+    t(`Remove ${name} permanently?`, `¿Eliminar ${name} definitivamente?`),
   clusterRemoveHelp: t(
     'It can join again only as a new node. Checks that it has not reported yet are lost.',
     'Solo puede volver como nodo nuevo. Se pierden las consultas que aún no comunicó.',
@@ -2116,7 +2194,7 @@ export const text = {
   edgesRestricted: t('Keeps restrictions', 'Mantiene restricciones'),
   edgesShown: (shown: string, all: string) => t(`${shown} of ${all}`, `${shown} de ${all}`),
   edgesHelp: t(
-    'Slow and silent edges may miss revocations, so by default they refuse checks. ' +
+    'Slow and silent edges may miss revocations, so by default they deny checks. ' +
       'Run “keyledger doctor” on them.',
     'Un nodo lento o sin contacto puede perder revocaciones, y por defecto no comprueba claves. ' +
       'Ejecute en él «keyledger doctor».',
@@ -2161,21 +2239,21 @@ export const text = {
   rangeBackwards: t('The last day is before the first.', 'El último día es anterior al primero.'),
 
   // # Customers and plans
-  causeTitle: t('Refused checks', 'Consultas rechazadas'),
+  causeTitle: t('Denied checks', 'Consultas denegadas'),
   causeSince: (n: number, time: string) =>
     t(
-      `${number(n)} refused since ${time}.`,
-      `${count(n, 'rechazada', 'rechazadas')} desde ${time}.`,
+      `${number(n)} denied since ${time}.`,
+      `${count(n, 'denegada', 'denegadas')} desde ${time}.`,
     ),
   causeUntil: (n: number, time: string) =>
     t(
-      `${number(n)} refused until ${time}.`,
-      `${count(n, 'rechazada', 'rechazadas')} hasta ${time}.`,
+      `${number(n)} denied until ${time}.`,
+      `${count(n, 'denegada', 'denegadas')} hasta ${time}.`,
     ),
   causeClock: (time: string) => t(time, `${time.startsWith('01') ? 'la' : 'las'} ${time}`),
   causeDay: (day: string) => t(day, `el ${day}`),
-  causeBlocked: t('The next check will be refused.', 'La próxima consulta se rechazará.'),
-  causeLast: (time: string) => t(`Last refusal: ${time}.`, `Último rechazo: ${time}.`),
+  causeBlocked: t('The next check will be denied.', 'La próxima consulta se denegará.'),
+  causeLast: (time: string) => t(`Last denial: ${time}.`, `Última denegación: ${time}.`),
   causeEarlier: (n: number) =>
     t(`${number(n)} more before a pause.`, `Hubo ${number(n)} más antes de una pausa.`),
   causeOtherKeys: (n: number) =>
@@ -2184,16 +2262,16 @@ export const text = {
       `El mismo error afecta a ${count(n, 'clave', 'claves')} más.`,
     ),
   causeNone: t(
-    'No check was refused in the last 24 hours.',
-    'Ninguna consulta rechazada en las últimas 24 horas.',
+    'No check was denied in the last 24 hours.',
+    'Ninguna consulta denegada en las últimas 24 horas.',
   ),
   causeNoneHelp: t(
     'A missing or mistyped token belongs to no customer, and isn’t counted here.',
     'Un token ausente o mal escrito no es de ningún cliente y no cuenta aquí.',
   ),
   causePartial: t(
-    'There are too many keys to read them all, so some refusals may be missing.',
-    'Hay demasiadas claves para leerlas todas: pueden faltar rechazos.',
+    'There are too many keys to read them all, so some denials may be missing.',
+    'Hay demasiadas claves para leerlas todas: pueden faltar denegaciones.',
   ),
   causeRaise: t('Raise', 'Aumentar'),
   causeEdit: t('Edit key', 'Editar clave'),
@@ -2204,8 +2282,8 @@ export const text = {
       '{who} ha usado {used} de {total}; {heaviest} usó {part}.',
     ),
     quotaTooSmall: t(
-      'The last refused check cost more than the {left} left.',
-      'La última consulta rechazada costaba más de lo que queda: {left}.',
+      'The last denied check cost more than the {left} left.',
+      'La última consulta denegada costaba más de lo que queda: {left}.',
     ),
     quotaDebt: t(
       'Charges have left a debt of {left}.',
@@ -2243,8 +2321,8 @@ export const text = {
       '{key} está revocada desde {time}, pero se siguió enviando.',
     ),
     oldSecret: t(
-      '{key} was rotated, but a client still sent its old secret.',
-      '{key} se renovó, pero un programa siguió enviando el secreto anterior.',
+      '{key} was rotated, but a client still sent its old token.',
+      '{key} se rotó, pero un programa siguió enviando el token anterior.',
     ),
     insufficient_scope: t(
       '{key} lacks the scope {values}.',
@@ -2271,14 +2349,14 @@ export const text = {
       '{key} se usó para otro espacio. Pertenece a {values}.',
     ),
     derived: t(
-      'A token derived from {key} was refused: {code}. The client needs a new one.',
-      'Se rechazó un token derivado de {key}: {code}. Hace falta uno nuevo.',
+      'A token derived from {key} was denied: {code}. The client needs a new one.',
+      'Se denegó un token derivado de {key}: {code}. Hace falta uno nuevo.',
     ),
     resolved: t(
-      '{who} was refused ({code}), but that cause has ended.',
-      '{who} tuvo rechazos ({code}), pero esa causa ya no se da.',
+      '{who} was denied ({code}), but that cause has ended.',
+      '{who} tuvo denegaciones ({code}), pero esa causa ya no se da.',
     ),
-    other: t('{key} was refused: {code}.', 'Se rechazó {key}: {code}.'),
+    other: t('{key} was denied: {code}.', 'Se denegó {key}: {code}.'),
   },
   whyTry: t('Try a check against the rules', 'Probar una consulta'),
   whyOthers: t('The other rules', 'Las demás reglas'),
@@ -2312,7 +2390,7 @@ export const text = {
     all: t('All', 'Todos'),
     near: t('Near or over quota', 'Cuota al 80 % o más'),
     over: t('Quota used up', 'Cuota agotada'),
-    refused: t('Being refused', 'Con rechazos'),
+    refused: t('Being denied', 'Con denegaciones'),
     suspended: t('Suspended', 'Suspendidos'),
   },
   customerMatches: t('Matching customers', 'Clientes encontrados'),
@@ -2334,8 +2412,8 @@ export const text = {
   customerErase: t('Erase…', 'Borrar…'),
   customerSuspend: t('Suspend customer', 'Suspender cliente'),
   customerSuspendHelp: t(
-    'All keys in this account are refused until you resume it. They keep their secrets.',
-    'Todas las claves de esta cuenta se rechazan hasta reanudarla. Conservan sus secretos.',
+    'All keys in this account are denied until you resume it. They keep their tokens.',
+    'Todas las claves de esta cuenta se deniegan hasta reanudarla. Conservan sus tokens.',
   ),
   customerResumeHelp: t(
     'Keys that were suspended on their own stay suspended.',
@@ -2371,8 +2449,8 @@ export const text = {
   ),
   customerExists: t('A customer with this ID already exists.', 'Ya existe un cliente con este ID.'),
   customerExpiryHelp: t(
-    'After this day, all their keys are refused.',
-    'Después de ese día se rechazan todas sus claves.',
+    'After this day, all their keys are denied.',
+    'Después de ese día se deniegan todas sus claves.',
   ),
   customerBillingHelp: t(
     'Billing periods start on this day of the week, month or year.',
@@ -2404,7 +2482,7 @@ export const text = {
   ),
   accountsCloseHelp: t(
     'All keys of this account are revoked permanently.',
-    'Todas las claves de esta cuenta se revocan para siempre.',
+    'Todas las claves de esta cuenta se revocan definitivamente.',
   ),
   adoptOne: t('Convert to customer', 'Convertir en cliente'),
   adoptAll: t('Convert to customers', 'Convertir en clientes'),
@@ -2699,8 +2777,8 @@ export const text = {
     ),
   planTooSmall: (used: string) =>
     t(
-      `They have already used ${used}, so this plan refuses their checks at once.`,
-      `Ya ha usado ${used}: con este plan sus consultas se rechazan de inmediato.`,
+      `They have already used ${used}, so this plan denies their checks at once.`,
+      `Ya ha usado ${used}: con este plan sus consultas se deniegan de inmediato.`,
     ),
   planLimit: t('Limit of the plan', 'Límite del plan'),
   planException: t('An exception to the plan', 'Excepción al plan'),
@@ -2781,8 +2859,8 @@ export const text = {
   portalTitleEn: t('Title in English', 'Título en inglés'),
   portalTitleEs: t('Title in Spanish', 'Título en español'),
   portalGrace: t(
-    'Overlap when a customer renews a key',
-    'Margen cuando un cliente renueva una clave',
+    'Overlap when a customer rotates a key',
+    'Margen cuando un cliente rota una clave',
   ),
   portalGraceHelp: t(
     'The old key keeps working for this time, so they can switch without downtime.',
@@ -2854,8 +2932,8 @@ export const text = {
       ['Claves sin uso', 'Claves que aún pueden funcionar, pero que nadie usa.'],
     ),
     'over-age': t(
-      ['Old secrets', 'Keys that can still work, and were not rotated.'],
-      ['Secretos antiguos', 'Claves que aún pueden funcionar y no se han renovado.'],
+      ['Old tokens', 'Keys that can still work, and were not rotated.'],
+      ['Tokens antiguos', 'Claves que aún pueden funcionar y no se han rotado.'],
     ),
     'no-expiry': t(
       ['Keys without expiry', 'Keys that work until somebody revokes them.'],
@@ -2912,7 +2990,7 @@ export const text = {
     scopes: t('Scopes', 'Permisos'),
     createdAt: t('Created', 'Creada'),
     lastUsedAt: t('Last used', 'Último uso'),
-    rotatedAt: t('Rotated', 'Renovada'),
+    rotatedAt: t('Rotated', 'Rotada'),
     expiresAt: t('Expires', 'Caduca'),
     latestExpiry: t('Latest allowed expiry', 'Caducidad máxima'),
     idleDays: t('Days unused', 'Días sin uso'),
@@ -2923,7 +3001,7 @@ export const text = {
     time: t('Time', 'Fecha'),
     actor: t('By', 'Por'),
     reason: t('Reason', 'Motivo'),
-    refusedAfter: t('Refused afterwards', 'Rechazadas después'),
+    refusedAfter: t('Denied afterwards', 'Denegadas después'),
     acceptedAfter: t('Allowed afterwards', 'Permitidas después'),
     route: t('Route', 'Ruta'),
     filter: t('Filter', 'Filtro'),
@@ -3551,7 +3629,7 @@ export const text = {
   overviewActiveKeys: t('Active keys', 'Claves activas'),
   overviewOfKeys: (all: number) => t(`of ${number(all)} in all`, `de ${number(all)} en total`),
   overviewBeingRefused: (value: number) =>
-    t(`${number(value)} with refused keys`, `${number(value)} con claves rechazadas`),
+    t(`${number(value)} with denied keys`, `${number(value)} con claves denegadas`),
   overviewChange: (change: string) =>
     t(`${change} on the week before`, `${change} frente a la semana anterior`),
   overviewBefore: (value: number) =>
@@ -3561,10 +3639,10 @@ export const text = {
   overviewToday: t('Today', 'Hoy'),
   overviewDay: (day: string, checks: number, refused: number, before: number) =>
     t(
-      `${day}: ${count(checks, 'check', 'checks')}, ${number(refused)} refused; ` +
+      `${day}: ${count(checks, 'check', 'checks')}, ${number(refused)} denied; ` +
         `${number(before)} a week before`,
       `${day}: ${count(checks, 'consulta', 'consultas')}, ` +
-        `${count(refused, 'rechazada', 'rechazadas')}; ${number(before)} una semana antes`,
+        `${count(refused, 'denegada', 'denegadas')}; ${number(before)} una semana antes`,
     ),
   overviewUnfinished: t(
     'Today isn’t over, so the percentages leave it out.',
@@ -3575,16 +3653,16 @@ export const text = {
     owner: t('Top owners', 'Propietarios con más uso'),
     key: t('Top keys', 'Claves con más uso'),
   },
-  overviewMostRefused: t('Most refused', 'Con más rechazos'),
+  overviewMostRefused: t('Most denied', 'Con más denegaciones'),
   overviewRanking: t('Full ranking', 'Clasificación'),
-  overviewRefusals: t('All refusals', 'Ver todos'),
+  overviewRefusals: t('All denials', 'Ver todas'),
   overviewNoneAllowed: t(
     'No check was allowed in these days.',
     'No se aceptó ninguna consulta en estos días.',
   ),
   overviewNoneRefused: t(
-    'No check was refused in these days.',
-    'No se rechazó ninguna consulta en estos días.',
+    'No check was denied in these days.',
+    'No se denegó ninguna consulta en estos días.',
   ),
   overviewShare: (share: string) => t(`${share} of its checks`, `${share} de su uso`),
   overviewQuiet: t('No checks in the last two weeks', 'Sin consultas en las últimas dos semanas'),
@@ -3595,8 +3673,8 @@ export const text = {
   attentionTitle: t('Needs attention', 'Requiere atención'),
   attentionNone: t('Nothing needs attention.', 'Nada requiere atención.'),
   attentionUnknown: t(
-    'Refusals are missing here until the server has built its usage index.',
-    'Aquí faltan los rechazos hasta que el servidor termine su índice de uso.',
+    'Denials are missing here until the server has built its usage index.',
+    'Aquí faltan las denegaciones hasta que el servidor termine su índice de uso.',
   ),
   attentionItems: {
     customersOver: t(
@@ -3628,8 +3706,8 @@ export const text = {
       ['clave en uso caduca en 7 días o menos', 'claves en uso caducan en 7 días o menos'],
     ),
     oldSecret: t(
-      ['key is still used with an old secret', 'keys are still used with an old secret'],
-      ['clave aún usa un secreto anterior', 'claves aún usan un secreto anterior'],
+      ['key is still used with an old token', 'keys are still used with an old token'],
+      ['clave aún usa un token anterior', 'claves aún usan un token anterior'],
     ),
     unused: t(
       ['key has been unused for 90 days', 'keys have been unused for 90 days'],
@@ -3655,10 +3733,10 @@ export const text = {
   rankingBefore: t('Period before', 'Periodo anterior'),
   rankingSums: (allowed: number, refused: number, cost: number) =>
     t(
-      `In all: ${number(allowed)} allowed, ${number(refused)} refused, ` +
+      `In all: ${number(allowed)} allowed, ${number(refused)} denied, ` +
         `${count(cost, 'unit', 'units')}.`,
       `En total: ${count(allowed, 'aceptada', 'aceptadas')}, ` +
-        `${count(refused, 'rechazada', 'rechazadas')}, ${count(cost, 'unidad', 'unidades')}.`,
+        `${count(refused, 'denegada', 'denegadas')}, ${count(cost, 'unidad', 'unidades')}.`,
     ),
   rankingShown: (shown: number, all: number) =>
     t(`${number(shown)} of ${number(all)}`, `${number(shown)} de ${number(all)}`),

@@ -185,7 +185,7 @@ function Details({ item, onSendAgain }: DetailProperties): ReactElement {
             [text.webhookNotices, wantedBy(item)],
             !!headerNames?.length && [text.webhookHeaders, headerNames.join(', ')],
             !!pausedUntil && [text.webhookPaused, exact(pausedUntil)],
-            !!olderSecretValidUntil && [text.dialogsGrace, exact(olderSecretValidUntil)],
+            !!olderSecretValidUntil && [text.webhookGrace, exact(olderSecretValidUntil)],
             [text.webhookCursor, number(item.cursor)],
             behindSeconds > 0 && [text.webhookBehind, duration(1000 * behindSeconds)],
             [text.eventTypes.KeyCreated, <When at={item.createdAt} />],

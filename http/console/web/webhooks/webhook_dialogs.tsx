@@ -2,7 +2,7 @@
 
 import { useState, type ReactElement } from 'react';
 import { Ask, Reason } from '../parts/ask';
-import { expecting, Segments, TextField } from '../parts/fields';
+import { NumberField, Segments, TextField } from '../parts/fields';
 import { Once } from '../parts/once';
 import { SelectField } from '../parts/select';
 import { useWriting } from '../reading';
@@ -10,7 +10,7 @@ import { address, go } from '../routes';
 import { session } from '../session';
 import { announce } from '../store';
 import { text } from '../text';
-import { fill } from '../text/formats';
+import { fill, readNumber } from '../text/formats';
 import type { NoticeType, SavedWebhook, Webhook } from '../types';
 import { useWorkspaces } from '../workspaces';
 import { HeaderFields, headerMembers, noHeaders } from './webhook_headers';
@@ -137,7 +137,8 @@ function TypeChoice({ chosen, onChoose }: ChoiceProperties): ReactElement {
 export function SendAgain({ item, onClose, from }: Properties & { from: number }): ReactElement {
   const { form, writing, submit, field } = useChange(item, { from: String(from || '') });
   const send = async (): Promise<void> => {
-    if (!(await submit('PATCH', { after: Math.max(Number(form.from) - 1, 0) }))) return;
+    const first = readNumber(form.from);
+    if (first === undefined || !(await submit('PATCH', { after: Math.max(first - 1, 0) }))) return;
     announce(text.webhookSaved);
     onClose();
   };
@@ -149,12 +150,10 @@ export function SendAgain({ item, onClose, from }: Properties & { from: number }
       {...{ writing, send, onClose }}
     >
       <p>{text.webhookAgainHelp}</p>
-      <TextField
+      <NumberField
         {...field}
-        {...expecting('\\d+', text.wholeNumber)}
         name="from"
         pointer="/after"
-        inputMode="numeric"
         label={text.webhookAgainFrom}
         required
         autoFocus
@@ -194,7 +193,7 @@ export function ReplaceSecret({ item, onClose }: Properties): ReactElement {
     >
       <p>{text.webhookRotateHelp}</p>
       <Segments
-        legend={text.dialogsGrace}
+        legend={text.webhookGrace}
         value={form.grace}
         options={[
           { value: '0s', label: text.timeNow },

@@ -2,7 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { freeFormat } from '../ledger_format';
-import { expecting } from '../parts/fields';
+import { numberFault } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { Icon } from '../parts/icons';
 import { Table } from '../parts/table';
@@ -79,7 +79,7 @@ export function Environments({ item, form, change }: Properties): ReactElement {
                 className="limit"
                 aria-label={text.workspacesLimitOf(one.name)}
                 inputMode="numeric"
-                {...expecting('[0-9]+', text.wholeNumber)}
+                ref={(input) => input?.setCustomValidity(numberFault(one.limit))}
                 placeholder={placeholder(item, index)}
                 value={one.limit}
                 onChange={(event) => edit(index, { limit: event.target.value })}

@@ -1,7 +1,8 @@
 // The fields of a workspace as people edit them, and the merge patch that they become.
 
 import { changesOf } from '../screens/metadata_patch';
-import type { Environment, Scope, Workspace } from '../types';
+import { numberOrText } from '../text/formats';
+import type { Scope, Workspace } from '../types';
 import { lineOf, placesOf } from './token_places';
 
 export interface EnvironmentFields {
@@ -89,12 +90,12 @@ function metersIn(entered: string): object {
 }
 
 // A limit that is not of a minute stays as it is until somebody enters another.
-function environmentsOf(form: WorkspaceFields, item: Workspace): Environment[] {
+function environmentsOf(form: WorkspaceFields, item: Workspace): object[] {
   return form.environments.map(({ name, tag, limit, free }, index) => {
     const { rateLimit: before, free: wasFree } = item.environments[index] ?? {};
     // Older nodes refuse `free`, and newer ones keep its value if it is omitted.
     const rest = { name, tag, ...((free || wasFree) && { free }) };
-    if (limit) return { ...rest, rateLimit: { limit: Number(limit), window: '1m' } };
+    if (limit) return { ...rest, rateLimit: { limit: numberOrText(limit), window: '1m' } };
     return { ...rest, rateLimit: before && before.window !== '1m' ? before : null };
   });
 }

@@ -1,8 +1,7 @@
 // Every text of the portal in English. es.ts has the same names, or it does not compile.
 // Those in the console's preview have their own exports, so that its bundle can omit the rest.
 
-const count = (value: number, one: string, many: string): string =>
-  value === 1 ? `1 ${one}` : `${value.toLocaleString('en')} ${many}`;
+import { count, number } from '../../text/formats';
 
 // A workspace can replace these.
 export const labels = {
@@ -14,7 +13,7 @@ export const labels = {
   scopes: 'Permissions',
   resource: 'Only a part',
   everything: 'Everything',
-  rotate: 'Renew',
+  rotate: 'Rotate',
   revoke: 'Revoke',
 };
 
@@ -38,14 +37,14 @@ export const quota = {
   free: 'Free of charge',
   freeHelp: 'This key is free of charge, and no quota applies to it.',
   resetsOn: 'Resets on {time}',
-  spent: 'The quota is used up, so requests are refused.',
-  capped: 'The overage cap is reached, so requests are refused. Raise it to continue.',
+  spent: 'The quota is used up, so requests are denied.',
+  capped: 'The overage cap is reached, so requests are denied. Raise it to continue.',
   noMore: 'no more is allowed',
-  spentUntilReset: 'The quota is used up, so requests are refused until it resets.',
-  suspended: 'Access is suspended, so requests are refused.',
+  spentUntilReset: 'The quota is used up, so requests are denied until it resets.',
+  suspended: 'Access is suspended, so requests are denied.',
   mostPerKey: (rate: string) => `each key at most ${rate}`,
   expires: 'Access ends on {time}.',
-  expired: 'Access ended on {time}, so requests are refused.',
+  expired: 'Access ended on {time}, so requests are denied.',
   nextPlan: 'Your plan changes to {plan} on {time}.',
   usedBy: 'Used by',
   some: (shown: number, all: number) =>
@@ -98,17 +97,17 @@ export const en = {
     emptyNoCreate: 'Keys of this account will be listed here.',
     replace: 'To replace a key: create a new one, switch your program to it, revoke the old one.',
     old: (name: string, age: string) =>
-      `“${name}” is ${age} old. Replace keys every 3 to 6 months.`,
+      `“${name}” is ${age} old. Rotate keys every 3 to 6 months.`,
     manyOld: (value: number) =>
-      `${value} keys are more than 6 months old. Replace keys every 3 to 6 months.`,
+      `${value} keys are more than 6 months old. Rotate keys every 3 to 6 months.`,
     showRevoked: (value: number) => `Show ${count(value, 'revoked key', 'revoked keys')}`,
     hideRevoked: 'Hide revoked keys',
   },
   status: {
     spent: 'Quota used up',
     near: 'Quota nearly used up',
-    refused: 'Being refused',
-    oldInUse: 'Old key still in use',
+    refused: 'Being denied',
+    oldInUse: 'Old token still in use',
     suspended: 'Suspended',
     expired: 'Expired',
     revoked: 'Revoked',
@@ -117,7 +116,7 @@ export const en = {
   },
   details: {
     created: 'Created',
-    renewed: 'Renewed',
+    renewed: 'Rotated',
     expires: 'Expires',
     requests: 'Requests',
     period: 'Period',
@@ -126,8 +125,8 @@ export const en = {
     quarter: '90 days',
     now: 'Now',
     count: (value: number) => count(value, 'request', 'requests'),
-    refused: (value: number) => `${value.toLocaleString('en')} refused`,
-    allAllowed: 'none refused',
+    refused: (value: number) => `${number(value)} denied`,
+    allAllowed: 'none denied',
     none: 'No requests in this period',
     outcomes: {
       revoked: 'revoked',
@@ -153,7 +152,8 @@ export const en = {
     open: 'Not final yet',
     cap: 'Overage cap',
     help: (most: string) =>
-      `Beyond this overage, requests are refused. If it is empty, overage is ${most}.`,
+      `Beyond this overage, requests are denied. If it is empty, overage is ${most}.`,
+    tooHigh: (most: string) => `Enter at most ${most}.`,
     saved: 'The cap is saved.',
   },
   create: {
@@ -172,27 +172,28 @@ export const en = {
     submit: 'Create key',
   },
   reveal: {
-    title: 'Copy your new key',
+    title: 'Copy your new token',
     help: 'It is shown only this once. Store it where your program can read it.',
-    renewed: 'The old key has stopped working. Give this one to your program.',
-    denied: 'This key doesn’t work at the moment, because its access is not active.',
+    renewed: 'The old token has stopped working. Give this one to your program.',
+    denied: 'This token doesn’t work at the moment, because the key’s access is not active.',
     fullAccess: 'This key has full access.',
-    label: 'The new key',
-    copy: 'Copy key',
-    manual: 'The browser did not allow copying. The key is selected: press Ctrl+C or ⌘C.',
-    done: 'I have stored the key',
-    lostTitle: 'The key was created, but it was lost on the way',
-    lost: 'The connection broke before the key arrived here. Renew it to get a new one.',
-    lostForGood: 'The connection broke before the key arrived here. Revoke it and create another.',
+    label: 'The new token',
+    copy: 'Copy token',
+    manual: 'The browser did not allow copying. The token is selected: press Ctrl+C or ⌘C.',
+    done: 'I have stored the token',
+    lostTitle: 'The key was created, but its token was lost on the way',
+    lost: 'The connection broke before the token arrived. Rotate the key to get a new one.',
+    lostForGood:
+      'The connection broke before the token arrived. Revoke the key and create another.',
   },
   dialogs: {
     used: 'It was last used {time}.',
     neverUsed: 'It has never been used.',
-    renewTitle: (name: string) => `Renew “${name}”?`,
-    renew: 'You get a new key, and the old one stops working at once.',
-    renewSubmit: 'Renew key',
+    renewTitle: (name: string) => `Rotate “${name}”?`,
+    renew: 'The key gets a new token, and the old one stops working at once.',
+    renewSubmit: 'Rotate key',
     revokeTitle: (name: string) => `Revoke “${name}”?`,
-    refused: 'Programs that use it are refused at once.',
+    refused: 'Programs that use it are denied at once.',
     final: 'This can’t be undone.',
     revokeSubmit: 'Revoke key',
     waiting: 'This can take up to a minute…',
@@ -201,17 +202,17 @@ export const en = {
       `“${name}” is revoked. It may take a few minutes to stop everywhere.`,
   },
   overlap: {
-    renew: 'You get a new key. The old one keeps working while you switch.',
-    label: 'The old key stops working',
+    renew: 'The key gets a new token. The old one keeps working while you switch.',
+    label: 'The old token stops working',
     none: 'At once (if it has leaked)',
     after: (span: string) => `In ${span}`,
-    switchBy: 'The old key works until {time}: switch your program before then.',
-    until: 'The old key works until {time}',
+    switchBy: 'The old token works until {time}: switch your program before then.',
+    until: 'The old token works until {time}',
     stop: 'Stop it now',
-    stopTitle: (name: string) => `Stop the old key of “${name}”?`,
-    newStays: 'The new key keeps working.',
-    stopSubmit: 'Stop old key',
-    stopped: 'The old key has been stopped.',
+    stopTitle: (name: string) => `Stop the old token of “${name}”?`,
+    newStays: 'The new token keeps working.',
+    stopSubmit: 'Stop old token',
+    stopped: 'The old token has been stopped.',
   },
   origins: {
     place: 'Where it is used',
@@ -244,7 +245,7 @@ export const en = {
     ownerExpired: 'Your access has ended, so you can’t get a new key.',
     tooManyNewKeys: 'You have created too many keys recently. Try again later.',
     noFurtherKey: 'Your limits don’t allow another key.',
-    renewInstead: 'If you need a new one, renew the key you have.',
+    renewInstead: 'If you need a new token, rotate the key you have.',
     contact: (company: string) => `Contact ${company} for help.`,
     revoked: 'This key was already revoked.',
     broken: 'This page has stopped working.',

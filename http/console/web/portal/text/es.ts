@@ -1,9 +1,7 @@
 // Every text of the portal in Spanish, without "tú" and "vos": both are spoken by its readers.
 
+import { count } from '../../text/formats';
 import type { en } from './en';
-
-const count = (value: number, one: string, many: string): string =>
-  value === 1 ? `1 ${one}` : `${value.toLocaleString('es')} ${many}`;
 
 export const labels: typeof en.labels = {
   title: 'Claves de API',
@@ -14,7 +12,7 @@ export const labels: typeof en.labels = {
   scopes: 'Permisos',
   resource: 'Solo una parte',
   everything: 'Todo',
-  rotate: 'Renovar',
+  rotate: 'Rotar',
   revoke: 'Revocar',
 };
 
@@ -38,14 +36,14 @@ export const quota: typeof en.quota = {
   free: 'Sin coste',
   freeHelp: 'Esta clave no tiene coste y no se le aplica ninguna cuota.',
   resetsOn: 'Se reinicia el {time}',
-  spent: 'La cuota está agotada: las solicitudes se rechazan.',
-  capped: 'Tope de exceso alcanzado: las solicitudes se rechazan. Subirlo para continuar.',
+  spent: 'La cuota está agotada: las solicitudes se deniegan.',
+  capped: 'Tope de exceso alcanzado: las solicitudes se deniegan. Subirlo para continuar.',
   noMore: 'no se permite más',
-  spentUntilReset: 'La cuota está agotada: las solicitudes se rechazan hasta que se reinicie.',
-  suspended: 'El acceso está suspendido: las solicitudes se rechazan.',
+  spentUntilReset: 'La cuota está agotada: las solicitudes se deniegan hasta que se reinicie.',
+  suspended: 'El acceso está suspendido: las solicitudes se deniegan.',
   mostPerKey: (rate: string) => `por clave, hasta ${rate}`,
   expires: 'El acceso termina el {time}.',
-  expired: 'El acceso terminó el {time}: las solicitudes se rechazan.',
+  expired: 'El acceso terminó el {time}: las solicitudes se deniegan.',
   nextPlan: 'Su plan cambia a {plan} el {time}.',
   usedBy: 'Claves:',
   some: (shown: number, all: number) =>
@@ -98,17 +96,17 @@ export const es: typeof en = {
     emptyNoCreate: 'Aquí aparecerán las claves de esta cuenta.',
     replace: 'Para reemplazar una clave: crear otra, usarla en el programa y revocar la anterior.',
     old: (name: string, age: string) =>
-      `«${name}» tiene ${age}. Conviene renovar las claves cada 3 a 6 meses.`,
+      `«${name}» tiene ${age}. Conviene rotar las claves cada 3 a 6 meses.`,
     manyOld: (value: number) =>
-      `${value} claves tienen más de 6 meses. Conviene renovarlas cada 3 a 6 meses.`,
+      `${value} claves tienen más de 6 meses. Conviene rotarlas cada 3 a 6 meses.`,
     showRevoked: (value: number) => `Mostrar ${count(value, 'clave revocada', 'claves revocadas')}`,
     hideRevoked: 'Ocultar las claves revocadas',
   },
   status: {
     spent: 'Cuota agotada',
     near: 'Cuota casi agotada',
-    refused: 'Con rechazos',
-    oldInUse: 'La clave anterior sigue en uso',
+    refused: 'Con denegaciones',
+    oldInUse: 'El token anterior sigue en uso',
     suspended: 'Suspendida',
     expired: 'Caducada',
     revoked: 'Revocada',
@@ -117,7 +115,7 @@ export const es: typeof en = {
   },
   details: {
     created: 'Creada',
-    renewed: 'Renovada',
+    renewed: 'Rotada',
     expires: 'Caduca',
     requests: 'Solicitudes',
     period: 'Período',
@@ -126,8 +124,8 @@ export const es: typeof en = {
     quarter: '90 días',
     now: 'Ahora',
     count: (value: number) => count(value, 'solicitud', 'solicitudes'),
-    refused: (value: number) => count(value, 'rechazada', 'rechazadas'),
-    allAllowed: 'ninguna rechazada',
+    refused: (value: number) => count(value, 'denegada', 'denegadas'),
+    allAllowed: 'ninguna denegada',
     none: 'Sin solicitudes en este período',
     outcomes: {
       revoked: 'clave revocada',
@@ -153,7 +151,8 @@ export const es: typeof en = {
     open: 'Provisional',
     cap: 'Tope de exceso',
     help: (most: string) =>
-      `Por encima de este exceso, las solicitudes se rechazan. Si se deja vacío: ${most}.`,
+      `Por encima de este exceso, las solicitudes se deniegan. Si se deja vacío: ${most}.`,
+    tooHigh: (most: string) => `Escriba como máximo ${most}.`,
     saved: 'El tope se ha guardado.',
   },
   create: {
@@ -172,25 +171,26 @@ export const es: typeof en = {
     submit: 'Crear clave',
   },
   reveal: {
-    title: 'Copiar la clave nueva',
-    help: 'Solo se muestra esta vez. Conviene guardarla donde el programa pueda leerla.',
-    renewed: 'La clave anterior ya no funciona. El programa necesita esta.',
-    denied: 'Esta clave no funciona por ahora, porque su acceso no está activo.',
+    title: 'Copiar el nuevo token',
+    help: 'Solo se muestra esta vez. Conviene guardarlo donde el programa pueda leerlo.',
+    renewed: 'El token anterior ya no funciona. El programa necesita este.',
+    denied: 'Este token no funciona por ahora, porque el acceso de la clave no está activo.',
     fullAccess: 'Esta clave tiene acceso total.',
-    label: 'La clave nueva',
-    copy: 'Copiar clave',
-    manual: 'El navegador no permitió copiar. La clave está seleccionada: Ctrl+C o ⌘C la copia.',
-    done: 'La clave está guardada',
-    lostTitle: 'La clave se creó, pero se perdió en el camino',
-    lost: 'La conexión se cortó antes de recibir la clave. Al renovarla se obtiene una nueva.',
-    lostForGood: 'La conexión se cortó antes de recibir la clave. Hay que revocarla y crear otra.',
+    label: 'El nuevo token',
+    copy: 'Copiar token',
+    manual: 'El navegador no permitió copiar. El token está seleccionado: Ctrl+C o ⌘C lo copia.',
+    done: 'El token está guardado',
+    lostTitle: 'La clave se creó, pero su token se perdió en el camino',
+    lost: 'La conexión se cortó antes de recibir el token. Al rotar la clave se obtiene otro.',
+    lostForGood:
+      'La conexión se cortó antes de recibir el token. Hay que revocar la clave y crear otra.',
   },
   dialogs: {
     used: 'Último uso: {time}.',
     neverUsed: 'Nunca se usó.',
-    renewTitle: (name: string) => `¿Renovar «${name}»?`,
-    renew: 'Se crea una clave nueva y la anterior deja de funcionar al instante.',
-    renewSubmit: 'Renovar clave',
+    renewTitle: (name: string) => `¿Rotar «${name}»?`,
+    renew: 'La clave recibe un nuevo token y el anterior deja de funcionar al instante.',
+    renewSubmit: 'Rotar clave',
     revokeTitle: (name: string) => `¿Revocar «${name}»?`,
     refused: 'Los programas que la usan dejarán de funcionar al instante.',
     final: 'No se puede deshacer.',
@@ -201,17 +201,17 @@ export const es: typeof en = {
       `«${name}» está revocada. Puede tardar unos minutos en dejar de funcionar en todas partes.`,
   },
   overlap: {
-    renew: 'Se crea una clave nueva. La anterior sigue funcionando durante el cambio.',
-    label: 'La clave anterior deja de funcionar',
+    renew: 'La clave recibe un nuevo token. El anterior sigue funcionando durante el cambio.',
+    label: 'El token anterior deja de funcionar',
     none: 'Al instante (si se filtró)',
     after: (span: string) => `En ${span}`,
-    switchBy: 'La clave anterior funciona hasta el {time}: hay que cambiarla antes.',
-    until: 'La clave anterior funciona hasta el {time}',
-    stop: 'Desactivarla ya',
-    stopTitle: (name: string) => `¿Desactivar la clave anterior de «${name}»?`,
-    newStays: 'La clave nueva sigue funcionando.',
+    switchBy: 'El token anterior funciona hasta el {time}: hay que cambiarlo antes.',
+    until: 'El token anterior funciona hasta el {time}',
+    stop: 'Desactivarlo ya',
+    stopTitle: (name: string) => `¿Desactivar el token anterior de «${name}»?`,
+    newStays: 'El nuevo token sigue funcionando.',
     stopSubmit: 'Desactivar',
-    stopped: 'La clave anterior está desactivada.',
+    stopped: 'El token anterior está desactivado.',
   },
   origins: {
     place: 'Dónde se usa',
@@ -244,7 +244,7 @@ export const es: typeof en = {
     ownerExpired: 'Su acceso ha terminado: no puede obtener otra clave.',
     tooManyNewKeys: 'Ha creado demasiadas claves en poco tiempo. Inténtelo más tarde.',
     noFurtherKey: 'Sus límites no permiten otra clave.',
-    renewInstead: 'Si necesita una nueva, renueve la que ya tiene.',
+    renewInstead: 'Si necesita un nuevo token, rote la clave que ya tiene.',
     contact: (company: string) => `Para obtener ayuda, contacte con ${company}.`,
     revoked: 'Esta clave ya estaba revocada.',
     broken: 'Esta página dejó de funcionar.',
