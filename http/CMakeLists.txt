@@ -284,6 +284,7 @@ add_library(http STATIC
     api/sso/sso_handlers.cpp
     api/statements/statement_handlers.cpp
     api/statements/statement_writer.cpp
+    api/usage/recent_checks.cpp
     api/usage/usage_export.cpp
     api/usage/usage_handler.cpp
     api/usage/usage_json.cpp

@@ -33,6 +33,7 @@
 #include "http/api/reviews/review_items.hpp"
 #include "http/api/reviews/review_receipts.hpp"
 #include "http/api/statements/statement_handlers.hpp"
+#include "http/api/usage/recent_checks.hpp"
 #include "http/api/usage/usage_export.hpp"
 #include "http/api/usage/usage_handler.hpp"
 #include "http/api/usage/usage_ranking.hpp"
@@ -203,6 +204,8 @@ constexpr Route rows[] = {
      verify_keys.or_scope("keys:write"), run<refund_key>, json},
     {Method::get, "/v1/workspaces/{workspace}/customers/{owner}/events",
      read_events.and_scope("keys:read"), run<customer_history>},
+    {Method::get, "/v1/workspaces/{workspace}/customers/{owner}/checks",
+     read_events.and_scope("keys:read"), run<list_recent_checks>},
 
     {Method::post, "/v1/keys/{key}:close", write_keys, run<close_account>, json},
     {Method::post, "/v1/workspaces/{workspace}/accounts", write_keys, run<create_account>, json},
@@ -220,6 +223,8 @@ constexpr Route rows[] = {
 
     // The handler checks the key, because a proof can show that there is none.
     {Method::get, "/v1/keys/{}/events", read_events, run<key_history>, no_body, proof_from_leader},
+    {Method::get, "/v1/keys/{key}/checks", read_events.and_scope("keys:read"),
+     run<list_recent_checks>},
     {Method::get, "/v1/keys/{key}/usage", read_keys.or_customer(), run<show_usage>},
     {Method::get, "/v1/workspaces/{workspace}/usage", read_keys, run<show_workspace_usage>},
     {Method::get, "/v1/workspaces/{workspace}/usage:export", export_keys, run<export_usage>},

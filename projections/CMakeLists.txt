@@ -101,6 +101,7 @@ add_library(projections STATIC
     indexes/use_list.cpp
     indexes/use_tail.cpp
     usage/account_usage.cpp
+    usage/check_search.cpp
     usage/day_shares.cpp
     usage/old_runs.cpp
     usage/period_margins.cpp

@@ -21,7 +21,8 @@ constexpr auto impersonal = std::to_array<std::string_view>(
      "expiresBefore", "follow",     "forged",     "format",       "order",         "origin",
      "personal",      "progress",   "proof",      "resource",     "rotatedBefore", "scope",
      "scopes",        "secret",     "sessions",   "status",       "type",          "unusedSince",
-     "uses",          "fullAccess", "hasAccount", "neverExpires", "overLifetime",  "refused"});
+     "uses",          "fullAccess", "hasAccount", "neverExpires", "overLifetime",  "refused",
+     "denied"});
 
 // So many letters, digits and underscores in a row may be a credential in the wrong place: an event
 // keeps what it says for ever. An id of a key has 30.
