@@ -68,6 +68,7 @@ bool StatementSearch::find_ended(const OpenBooks::View& books) {
         ends.pop_back();
     }
     for (const StatementEnd& end : ends) {
+        if (question_.customer && end.customer != *question_.customer) continue;
         std::optional<PostedStatement> posted = statement_ending_at(log_, end);
         if (!posted || !read_customer(end.customer)) return false;
         add(books, *std::move(posted));

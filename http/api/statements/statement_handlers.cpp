@@ -150,7 +150,7 @@ boost::asio::awaitable<Handled> list_statements(AdminDoor& door, Exchange& excha
 
 boost::asio::awaitable<Handled> list_customer_statements(AdminDoor& door, Exchange& exchange,
                                                          const Caller& caller, KeyId customer) {
-    QueryReader query(exchange.request.query, {"period"});
+    QueryReader query(exchange.request.query, {"period", "endedAfter"});
     return answer_statements(door, exchange, caller, std::move(query), customer);
 }
 
