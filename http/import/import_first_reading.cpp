@@ -70,10 +70,27 @@ OtherEncoding find_other_encoding(TextFile& text) {
 
 }  // namespace
 
+// Its version is required. Like the other members about the file itself, it usually comes first.
+bool is_kong_configuration(std::string_view beginning) {
+    if (!is_json(beginning)) {
+        return beginning.starts_with("_format_version:") ||
+               beginning.find("\n_format_version:") != beginning.npos;
+    }
+    const std::size_t first = beginning.find_first_not_of(" \t\r\n{");
+    return first != beginning.npos && beginning.substr(first).starts_with("\"_") &&
+           beginning.find("\"_format_version\"") != beginning.npos;
+}
+
 FirstReading read_first(InputFile& file, TextFile& text, ImportFormat& format,
                         std::optional<SingleByteEncoding> encoding) {
     FirstReading found;
     const std::string beginning = decoded_text(file.peek());
+    if (is_kong_configuration(beginning)) {
+        found.problem =
+            "1: is Kong's declarative configuration, which only the command line reads: run "
+            "`keyledger keys import` with this file and --tokens";
+        return found;
+    }
     if (!encoding && !format.plan().choices().is_dry_run && format.is_api_json(beginning))
         return found;
     if (!file.keep()) return found;

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace keyledger { inline namespace http {
 
@@ -16,6 +17,9 @@ struct FirstReading {
     std::string notice;              // what was assumed, for people
     bool has_no_rows = false;
 };
+
+// Whether a file that begins so is Kong's declarative configuration, in YAML or JSON.
+bool is_kong_configuration(std::string_view beginning);
 
 // Reads the file to the end, and begins again: its encoding, the order of day and
 // month, and rows that can't be read show then. The API's JSON says all that in each line, and is

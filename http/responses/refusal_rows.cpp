@@ -167,15 +167,15 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
       "Su cuenta o una de sus claves está suspendida, por lo que no puede obtener otra clave. "
       "Contacte con el soporte."}},
     {Refusal::quota_not_shared, "quota_not_shared", ApiError::conflict,
-     {"Another key can't share your quota. Renew the key that you have, or contact support.",
-      "Otra clave no puede compartir su cuota. Renueve la clave que tiene, o contacte con el "
+     {"Another key can't share your quota. Rotate the key that you have, or contact support.",
+      "Otra clave no puede compartir su cuota. Rote la clave que tiene, o contacte con el "
       "soporte."}},
     {Refusal::owner_expired, "owner_expired", ApiError::forbidden,
      {"Your access has expired, so you can't get another key. Contact support.",
       "Su acceso ha expirado, por lo que no puede obtener otra clave. Contacte con el soporte."}},
     {Refusal::too_many_new_keys, "too_many_new_keys", ApiError::conflict,
-     {"You have created too many keys. Renew one that you have, or contact support.",
-      "Ha creado demasiadas claves. Renueve una de las que tiene, o contacte con el soporte."}},
+     {"You have created too many keys. Rotate one that you have, or contact support.",
+      "Ha creado demasiadas claves. Rote una de las que tiene, o contacte con el soporte."}},
     {Refusal::disk_low, "disk_low", ApiError::disk_low,
      {"Nothing new can be created while so little disk space is free: {0}. Free some, or enlarge "
       "the disk. Existing keys can still be checked, changed and revoked.",

@@ -15,6 +15,7 @@ add_library(tools_base STATIC
     cli/flag_values.cpp
     cli/flag_warnings.cpp
     cli/flag_words.cpp
+    cli/habitual_verbs.cpp
     cli/man_page.cpp
     cli/token_inspect.cpp
     input/client_secret.cpp
@@ -205,8 +206,10 @@ add_library(tools_commands STATIC
     compare/other_copy.cpp
     compare/repairs.cpp
     compare/signed_copy.cpp
+    commands/checks.cpp
     commands/cluster.cpp
     commands/cluster_view.cpp
+    commands/completed_names.cpp
     commands/console_link.cpp
     commands/adoption.cpp
     commands/customers.cpp
@@ -256,6 +259,7 @@ add_library(tools_commands STATIC
     doctor/health.cpp
     import/import_state.cpp
     import/keys_import.cpp
+    import/kong_file.cpp
     leaks/leak_report.cpp
     leaks/leaked_text.cpp
     leaks/leaked_tokens.cpp

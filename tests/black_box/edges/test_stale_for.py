@@ -50,7 +50,7 @@ class AtLightEdges(EdgeCase):
             self.assertEqual((said.returncode, "has no effect" in said.stderr), (0, warns), said)
         edge = self.edge(self.group(slug))
         doctor = run_program("doctor", environment=caller)
-        self.assertRegex(doctor.stdout, f"ok .*answers for 15m in {slug}.*refuses exact quotas")
+        self.assertRegex(doctor.stdout, f"ok .*answers for 15m in {slug}.*denies exact quotas")
         edge.stop()
         self.restart()
         self.assertEqual(self.root.get(f"/v1/workspaces/{slug}").json["staleFor"], "15m")

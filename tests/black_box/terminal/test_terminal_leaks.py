@@ -105,7 +105,7 @@ class LeakReports(TerminalCase):
         newer = self.act(key.id, "rotate", {"grace": "1h"})["token"]
         result = self.report(key.token)
         self.assertEqual(outcomes(result), [(1, "secret_ended", key.id)])
-        self.assertIn("1 older secret ended", result.stderr)
+        self.assertIn("1 older token ended", result.stderr)
         self.assertEqual((self.code(key.token), self.code(newer)), ("revoked", "valid"))
 
     def test_what_is_unknown_is_named_by_its_line_and_the_rest_is_revoked(self):

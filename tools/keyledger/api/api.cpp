@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <limits>
 #include <string>
 
 namespace keyledger { inline namespace tools {
@@ -18,7 +17,9 @@ namespace {
 class ListPrinter {
 public:
     ListPrinter(OutputFormat format, std::span<const Column> columns)
-        : format_(format), columns_(columns) {}
+        : format_(format), columns_(columns) {
+        if (format_ == OutputFormat::csv) out_ = csv_heading(columns_);
+    }
 
     void add(const JsonValue& item) {
         ++count_;
@@ -34,6 +35,9 @@ public:
                 out_ += count_ == 1 ? "[\n" : ",\n";
                 append_json(out_, item);
                 break;
+            case OutputFormat::csv:
+                out_ += csv_item(item, columns_);
+                break;
         }
     }
 
@@ -46,7 +50,7 @@ public:
     }
 
     bool end() {
-        if (format_ == OutputFormat::ndjson) return true;
+        if (format_ == OutputFormat::ndjson || format_ == OutputFormat::csv) return true;
         if (format_ == OutputFormat::json) return print_all(count_ == 0 ? "[]\n" : "\n]\n");
         table_.titles = titles_of(columns_);
         drop_unused_columns(table_, columns_);
@@ -63,11 +67,19 @@ private:
 };
 
 // Nothing where --limit is no whole number from 1 on.
-std::optional<std::uint64_t> limit_of(const CommandLine& line) {
+std::optional<std::uint64_t> limit_of(const CommandLine& line, std::uint64_t usual) {
     const std::optional<std::string> text = line.value("limit");
-    if (!text) return std::numeric_limits<std::uint64_t>::max();
+    if (!text) return usual;
     const std::optional<std::uint64_t> limit = decimal_number(*text);
     return limit == 0U ? std::nullopt : limit;
+}
+
+// One record, with a column for each member.
+std::string csv_of_object(const JsonValue& value) {
+    std::vector<Column> columns;
+    columns.reserve(value.items.size());
+    for (const JsonValue& member : value.items) columns.push_back({member.name, member.name});
+    return csv_heading(columns) + csv_item(value, columns);
 }
 
 Result<ApiAccess, Failure> read_server_and_credential(const CommandLine& line) {
@@ -103,8 +115,6 @@ Result<ApiAccess, Failure> api_access(const CommandLine& line) {
     std::string problem = "--output: must be " + outputs.front();
     for (std::size_t i = 1; i < outputs.size(); ++i)
         problem += (i + 1 == outputs.size() ? " or " : ", ") + outputs[i];
-    if (format == "csv" && line.command->words == "keys list")
-        problem += "; `keyledger audit report inventory -o csv` writes all keys as CSV";
     return Failure{problem, access ? ExitCode::usage : access.error().exit_code};
 }
 
@@ -118,6 +128,7 @@ OutputFormat Api::format(OutputFormat elsewhere) const {
     const std::optional<std::string> asked = line_.value("output");
     if (!asked) return is_terminal(STDOUT_FILENO) ? OutputFormat::table : elsewhere;
     if (*asked == "table") return OutputFormat::table;
+    if (*asked == "csv") return OutputFormat::csv;
     return *asked == "json" ? OutputFormat::json : OutputFormat::ndjson;
 }
 
@@ -173,6 +184,9 @@ ExitCode Api::show(const JsonValue& value, const Details& details) const {
         case OutputFormat::ndjson:
             out = to_json(value) + "\n";
             break;
+        case OutputFormat::csv:
+            out = csv_of_object(value);
+            break;
     }
     return print_all(out) ? ExitCode::success : ExitCode::error;
 }
@@ -221,8 +235,8 @@ ExitCode Api::walk_pages(const std::string& path, const Parameters& parameters,
 
 ExitCode Api::list(const std::string& path, const Parameters& parameters,
                    std::span<const Column> columns, const TakeItem& seen,
-                   const TakeItem& on_members) {
-    const std::optional<std::uint64_t> limit = limit_of(line_);
+                   const TakeItem& on_members, std::uint64_t default_limit) {
+    const std::optional<std::uint64_t> limit = limit_of(line_, default_limit);
     if (!limit) return fail("--limit: must be a whole number, at least 1", ExitCode::usage);
     if (prints_curl()) return print_curl(page_call(path, parameters, *limit, ""));
     ListPrinter printer(list_format(), columns);

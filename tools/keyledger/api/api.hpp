@@ -82,10 +82,11 @@ public:
     using TakeOne = std::function<std::optional<ExitCode>(const JsonValue& item)>;
     ExitCode each_item(const std::string& path, const Parameters& parameters, const TakeOne& take);
 
+    static constexpr std::uint64_t no_limit = UINT64_MAX;
     // Shows the items of all pages, or as many as --limit says. `seen` gets each of them too.
     ExitCode list(const std::string& path, const Parameters& parameters,
                   std::span<const Column> columns, const TakeItem& seen = {},
-                  const TakeItem& on_members = {});
+                  const TakeItem& on_members = {}, std::uint64_t default_limit = no_limit);
 
     // Says what went wrong on standard error, and what the program ends with. Where `names` says
     // nothing else, a fault of what a flag gave is named by the flag.

@@ -40,6 +40,7 @@ std::optional<OutputFormat> backup_list_format(const CommandLine& line) {
     if (name == "table") return OutputFormat::table;
     if (name == "json") return OutputFormat::json;
     if (name == "ndjson") return OutputFormat::ndjson;
+    if (name == "csv") return OutputFormat::csv;
     return {};
 }
 
@@ -47,7 +48,7 @@ std::optional<OutputFormat> backup_list_format(const CommandLine& line) {
 
 ExitCode run_backup_list(const CommandLine& line) {
     const auto format = backup_list_format(line);
-    if (!format) return say(line, "--output: must be json, ndjson or table", ExitCode::usage);
+    if (!format) return say(line, "--output: must be json, ndjson, csv or table", ExitCode::usage);
     const auto given = line.value("limit");
     const std::uint64_t limit = given ? decimal_number(*given).value_or(0) : UINT64_MAX;
     if (limit == 0) return say(line, "--limit: must be a number above zero", ExitCode::usage);

@@ -1,5 +1,6 @@
 // What `keyledger help` says (declared in command_line.hpp).
 
+#include "http/text/wording.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
 
@@ -127,8 +128,9 @@ std::string command_help(const CommandRow& row) {
         if (flag.name == "workspace" && row.uses_default_workspace)
             help += " [KEYLEDGER_WORKSPACE]";
         if (flag.name == "output" && help.starts_with("json, ndjson or table")) {
-            for (const std::string_view output : row.more_outputs)
-                help.insert(help.find(" or table"), std::string(", ").append(output));
+            std::vector<std::string> outputs = outputs_of(row);
+            outputs.pop_back();
+            help.replace(0, help.find(" or table"), joined(outputs, ", "));
         }
         out += two_columns(flag_text(flag.name, flag.value, flag.letter), help);
     }

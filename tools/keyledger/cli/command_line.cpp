@@ -7,6 +7,7 @@
 #include "tools/keyledger/cli/flag_values.hpp"
 #include "tools/keyledger/cli/flag_warnings.hpp"
 #include "tools/keyledger/cli/flag_words.hpp"
+#include "tools/keyledger/cli/habitual_verbs.hpp"
 #include "tools/keyledger/cli/token_inspect.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
 #include "tools/keyledger/terminal/nearest.hpp"
@@ -169,6 +170,12 @@ ParsedCommandLine unknown_command(CommandTable table, const CLI::App& group) {
     const std::string unknown = "keyledger: unknown command: " + log_value(word);
     if (const CommandRow* alone = find_command(table, word); alone && alone->alias_of.empty())
         return usage(unknown + "; did you mean `keyledger " + word + "`?");
+    if (const CommandRow* meant = command_for_habit(table, before, word)) {
+        const std::string words(meant->words);
+        ParsedCommandLine parsed = usage(unknown + "; did you mean `keyledger " + words + "`?");
+        parsed.help = "  " + words + ": " + std::string(meant->summary) + "\n";
+        return parsed;
+    }
     const std::string suggestion = did_you_mean(word, known);
     if (!suggestion.empty() || before.empty())
         return usage(unknown + (suggestion.empty() ? see : suggestion));
@@ -384,6 +391,7 @@ std::vector<CommandFlag> flags_of(const CommandRow& row) {
 
 std::vector<std::string> outputs_of(const CommandRow& row) {
     std::vector<std::string> outputs{"json", "ndjson"};
+    if (row.client == ClientUse::lists) outputs.emplace_back("csv");
     for (const std::string_view output : row.more_outputs) outputs.emplace_back(output);
     outputs.emplace_back("table");
     return outputs;

@@ -63,7 +63,7 @@ enum class ClientUse : std::uint8_t {
     none,
     reaches,   // --url, --ca, --token-file
     reads,     // these, and --output, --curl
-    lists,     // these, and --limit
+    lists,     // these, --limit, and CSV
     changes,   // those of `reads`, and --reason
     commands,  // those of `changes`, and --idempotency-key
 };

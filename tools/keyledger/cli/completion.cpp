@@ -60,6 +60,29 @@ std::string branches_of_values(CommandTable table) {
     return out;
 }
 
+// Sets the variables that say where a command takes names that the server knows.
+std::string server_names_of(const CommandRow& row) {
+    std::map<std::string_view, Words> flags;
+    for (const CompletedFlag& flag : completed_flags(row))
+        if (!flag.names.empty()) flags[flag.names].push_back("--" + flag.name);
+    std::string out;
+    for (const auto& [kind, names] : flags)
+        out += " with_" + std::string(kind) + "=\"" + joined(names) + "\"";
+    if (const std::string_view kind = argument_names(row); !kind.empty())
+        out += " names=" + std::string(kind);
+    return out;
+}
+
+constexpr const char* bash_server_names = R"(
+    [[ $COMP_CWORD -lt 3 || $current == -* || " $with_value " == *" $before "* ]] && names=
+    [[ " $with_workspaces " == *" $before "* ]] && names=workspaces
+    [[ " $with_plans " == *" $before "* ]] && names=plans
+    if [ -n "$names" ]; then
+        candidates=$("${COMP_WORDS[0]}" completion bash --names $names \
+            2>/dev/null <<<"${COMP_LINE:-}")
+    fi
+)";
+
 }  // namespace
 
 // Paths complete where a flag takes a value, since bash falls back to them (-o default).
@@ -68,14 +91,14 @@ std::string bash_completion(CommandTable table) {
         "# Completion of keyledger for bash.\n"
         "_keyledger() {\n"
         "    local current=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}\n"
-        "    local candidates= with_value= forms=\n"
+        "    local candidates= with_value= forms= names= with_workspaces= with_plans=\n"
         "    case \"${COMP_WORDS[1]:-} ${COMP_WORDS[2]:-}\" in\n";
     for (const CommandRow& row : subcommands_first(table)) {
         const bool nested = row.words.find(' ') != std::string_view::npos;
         const std::string pattern = "\"" + std::string(row.words) + (nested ? "\"" : " \"*");
         out += "        " + pattern + ") candidates=\"" + completion_flags(row) +
                "\" with_value=\"" + flags_with_value(row) + "\" forms=\"" + forms_of(row) +
-               "\" ;;\n";
+               "\"" + server_names_of(row) + " ;;\n";
     }
     out +=
         "    esac\n"
@@ -103,8 +126,8 @@ std::string bash_completion(CommandTable table) {
         branch("*\" $before \"*", "") +
         "    esac\n"
         "    case $before in\n" +
-        branch("-o|--output", "$forms") + branches_of_values(table) +
-        "    esac\n"
+        branch("-o|--output", "$forms") + branches_of_values(table) + "    esac\n" +
+        bash_server_names +
         "    COMPREPLY=($(compgen -W \"$candidates\" -- \"$current\"))\n"
         "}\n"
         "complete -o default -F _keyledger keyledger\n";

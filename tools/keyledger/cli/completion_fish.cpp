@@ -28,11 +28,16 @@ std::string words_where(CommandTable table, const std::string& before) {
     return out;
 }
 
+std::string fish_server_names(std::string_view kind) {
+    return " -a '(__keyledger_names " + std::string(kind) + ")'";
+}
+
 std::string flag_where(const std::string& condition, const CompletedFlag& flag) {
     std::string out = "complete -c keyledger -n '" + condition + "' -l " + flag.name;
     if (flag.letter) out += std::string(" -s ") + flag.letter;
     if (!flag.value.empty()) out += names_file(flag) ? " -r -F" : " -x";
     if (!flag.words.empty()) out += " -a " + fish_quoted(joined(flag.words));
+    if (!flag.names.empty()) out += fish_server_names(flag.names);
     return out + " -d " + fish_quoted(flag.help) + "\n";
 }
 
@@ -55,6 +60,9 @@ std::string fish_completion(CommandTable table) {
         "function __keyledger_runs\n"
         "    string match -q -- \"$argv *\" \"$(__keyledger_words) \"\n"
         "end\n"
+        "function __keyledger_names\n"
+        "    commandline -p | command keyledger completion fish --names $argv 2>/dev/null\n"
+        "end\n"
         "complete -c keyledger -f\n" +
         words_where(table, "");
     for (const std::string& group : command_groups(table)) out += words_where(table, group);
@@ -67,6 +75,8 @@ std::string fish_completion(CommandTable table) {
         if (!row.argument_words.empty())
             out += "complete -c keyledger -n '" + condition + "' -a " +
                    fish_quoted(row.argument_words) + "\n";
+        if (const std::string_view names = argument_names(row); !names.empty())
+            out += "complete -c keyledger -n '" + condition + "'" + fish_server_names(names) + "\n";
     }
     return out;
 }

@@ -35,6 +35,14 @@ Words words_of(const CommandRow& row, const CommandFlag& flag) {
     return words;
 }
 
+std::string_view names_of_flag(const CommandRow& row, const CommandFlag& flag) {
+    if (row.client == ClientUse::none) return {};
+    if (flag.name == "workspace" || flag.name == "workspaces") return "workspaces";
+    const bool is_plan =
+        flag.name == "plan" || flag.name == "next-plan" || flag.name == "default-plan";
+    return is_plan && row.words != "workspaces create" ? "plans" : "";
+}
+
 CompletedFlag completed(const SettingRow& setting) {
     CompletedFlag flag{.name = flag_of(setting),
                        .value = std::string(setting.value),
@@ -91,7 +99,8 @@ std::vector<CompletedFlag> completed_flags(const CommandRow& row) {
                          .letter = flag.letter,
                          .value = std::string(flag.value),
                          .help = std::string(flag.help),
-                         .words = words_of(row, flag)});
+                         .words = words_of(row, flag),
+                         .names = names_of_flag(row, flag)});
     }
     if (row.settings) {
         for (const SettingRow& setting : settings_table())
@@ -99,6 +108,13 @@ std::vector<CompletedFlag> completed_flags(const CommandRow& row) {
     }
     flags.push_back({.name = "help", .value = {}, .help = "Explain this command", .words = {}});
     return flags;
+}
+
+std::string_view argument_names(const CommandRow& row) {
+    if (row.argument == "WORKSPACE") return "workspaces";
+    return row.words.starts_with("plans ") && row.argument == "SLUG" && row.words != "plans create"
+               ? "plans"
+               : "";
 }
 
 bool names_file(const CompletedFlag& flag) {

@@ -25,9 +25,12 @@ struct CompletedFlag {
     std::string value;  // what help calls the value; empty for a switch
     std::string help;
     std::vector<std::string> words;  // what the value may be; empty: anything
+    std::string_view names{};        // "workspaces" or "plans", if the server knows the values
 };
 // All that a command takes, and --help.
 std::vector<CompletedFlag> completed_flags(const CommandRow& row);
+// Like CompletedFlag::names, for the command's argument.
+std::string_view argument_names(const CommandRow& row);
 // Whether files are what the value may be.
 bool names_file(const CompletedFlag& flag);
 

@@ -39,6 +39,7 @@ std::string argument_of(const CompletedFlag& flag, const std::string& spelling) 
     if (flag.value.empty()) return out + "'";
     out += ":" + escaped(flag.value, ":") + ":";
     if (!flag.words.empty()) out += "(" + joined(flag.words) + ")";
+    if (!flag.names.empty()) out += "{_keyledger_names " + std::string(flag.names) + "}";
     if (names_file(flag)) out += "_files";
     return out + "'";
 }
@@ -54,6 +55,8 @@ std::string arguments_of(const CommandRow& row) {
     }
     if (!row.argument_words.empty())
         add("'1:" + escaped(row.argument, ":") + ":(" + std::string(row.argument_words) + ")'");
+    if (const std::string names(argument_names(row)); !names.empty())
+        add("'1:" + escaped(row.argument, ":") + ":{_keyledger_names " + names + "}'");
     return out;
 }
 
@@ -63,8 +66,12 @@ std::string zsh_completion(CommandTable table) {
     std::string out =
         "#compdef keyledger\n"
         "# Completion of keyledger for zsh.\n"
+        "_keyledger_names() {\n"
+        "    compadd -- $(command keyledger completion zsh --names $1 2>/dev/null <<<$typed)\n"
+        "}\n"
         "_keyledger() {\n"
         "    local -a next\n"
+        "    local typed=\"${words[*]}\"\n"
         "    if [[ $words[2] = help ]] && (( CURRENT > 2 )); then\n"
         "        shift words\n"
         "        (( CURRENT-- ))\n"

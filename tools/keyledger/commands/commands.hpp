@@ -23,6 +23,8 @@ ExitCode retire_secrets(Api& api);
 ExitCode suspend_key(Api& api);
 ExitCode resume_key(Api& api);
 ExitCode list_key_events(Api& api);
+ExitCode list_key_checks(Api& api);
+ExitCode list_customer_checks(Api& api);
 ExitCode show_key_usage(Api& api);
 // Keys, accounts, customers and plans share these. `path` is the URL of one of them.
 ExitCode update_settings(Api& api, const std::string& path, Promised promised);

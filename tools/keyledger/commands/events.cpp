@@ -312,6 +312,8 @@ ExitCode show_events(Api& api) {
         return api.fail("--follow can't print json, because the list never ends; use -o ndjson",
                         ExitCode::usage);
     }
+    if (output == "csv")
+        return api.fail("--follow and -o csv can't be combined; use -o ndjson", ExitCode::usage);
     warn_before_following(api, parameters);
     EventPrinter printer(api);
     return Follower(api, std::move(parameters), printer, format).run();

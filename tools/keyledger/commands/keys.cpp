@@ -60,10 +60,29 @@ std::string key_and_token(const JsonValue& value) {
            "\n\nThis is the token. Save it now: it can't be shown again.\n";
 }
 
+HttpAnswer ask_for_workspace(Api& api, const std::string& slug) {
+    return api.ask(api.get_call("/v1/workspaces/" + url_encoded(slug)));
+}
+
+// Whoever gives an empty --scopes has asked for none.
+void warn_of_no_scopes(Api& api, const JsonValue& response, std::optional<HttpAnswer> workspace) {
+    const JsonValue& key = *response.find("key");
+    if (api.line().has("scopes") || response.find("fullAccess") || !items_at(key, "scopes").empty())
+        return;
+    if (!workspace) workspace = ask_for_workspace(api, text_at(key, "workspace"));
+    const std::optional<JsonValue> document = parse_answer(workspace->body);
+    if (!document || items_at(*document, "scopes").empty() || none_means_all(*workspace)) return;
+    api.fail("warning: the key has no scopes, so every check that asks for one is denied; add "
+             "them with `keyledger keys scopes " +
+                 cell_text(key.find("id")) + " --scopes LIST`",
+             ExitCode::success);
+}
+
 }  // namespace
 
-ExitCode show_token(Api& api, const HttpCall& call) {
-    return show_new_secret(api, call, SecretOf::key, SecretChange::created, key_and_token);
+ExitCode show_token(Api& api, const HttpCall& call, const std::optional<HttpAnswer>& workspace) {
+    const auto warn = [&](const JsonValue& made) { warn_of_no_scopes(api, made, workspace); };
+    return show_new_secret(api, call, SecretOf::key, SecretChange::created, key_and_token, warn);
 }
 
 namespace {
@@ -102,6 +121,15 @@ ExitCode act(Api& api, const std::string& action) {
     return act_on_record(api, path_of(api), action);
 }
 
+// Without the line of the total, which a spreadsheet would count as one more bucket.
+ExitCode print_usage_csv(const JsonValue& usage) {
+    constexpr Column columns[] = {{"FROM", "start"},    {"CHECKS", "total"},
+                                  {"COST", "cost"},     {"REFUNDED", "refunded"},
+                                  {"EXCESS", "excess"}, {"OUTCOMES", "outcomes"}};
+    ItemStream out(OutputFormat::csv, columns);
+    return out.show(items_at(usage, "items")) && out.end() ? ExitCode::success : ExitCode::error;
+}
+
 std::string usage_text(const JsonValue& usage) {
     std::vector<Column> columns{{"FROM", "start"}, {"CHECKS", "total"}, {"COST", "cost"}};
     if (usage.find("excess")) columns.push_back({"EXCESS", "excess"});
@@ -117,12 +145,7 @@ std::string usage_text(const JsonValue& usage) {
 }
 
 // What a key must not get because a flag was left out.
-std::optional<ExitCode> refused_as_all(Api& api) {
-    const CommandLine& line = api.line();
-    const bool is_said = !line.value("scopes").value_or("").empty() || line.has("all");
-    if (is_said || line.has("file") || api.prints_curl()) return {};
-    const HttpAnswer workspace =
-        api.ask(api.call("GET", "/v1/workspaces/" + url_encoded(*line.value("workspace"))));
+std::optional<ExitCode> refused_as_all(Api& api, const HttpAnswer& workspace) {
     // Scripts that issue keys often have only keys:write, and must keep working.
     if (workspace.status == 403 || workspace.status == 429 || workspace.status == 503) {
         api.fail("warning: could not check whether a key without scopes has full access here",
@@ -152,13 +175,18 @@ ExitCode create_key(Api& api) {
         return api.fail("--as-of works only with --like, --like-ids-file or --like-owner",
                         ExitCode::usage);
     if (!line.has("workspace")) return api.fail("--workspace is missing", ExitCode::usage);
-    if (const auto refused = refused_as_all(api)) return *refused;
+    std::optional<HttpAnswer> workspace;
+    const bool names_access = !line.value("scopes").value_or("").empty() || line.has("all");
+    if (!names_access && !line.has("file") && !api.prints_curl()) {
+        workspace = ask_for_workspace(api, *line.value("workspace"));
+        if (const auto refused = refused_as_all(api, *workspace)) return *refused;
+    }
     RequestBody body(api.line());
     if (!api.line().has("file")) body.set("scopes", json_array({}));
     body.start_from_file();
     add_new_key_flags(body);
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    return show_token(api, api.call("POST", list_path(api), body.text()));
+    return show_token(api, api.call("POST", list_path(api), body.text()), workspace);
 }
 
 ExitCode list_filtered(Api& api, const std::string& path, std::span<const Column> columns) {
@@ -283,7 +311,8 @@ ExitCode show_key_usage(Api& api) {
     if (api.prints_curl()) return api.print_curl(call);
     const JsonValue usage = TRY(api.understand(api.ask(call), {"items", "total"}));
     if (!api.items_of(usage)) return ExitCode::error;
-    const ExitCode shown = api.show(usage, usage_text);
+    const bool is_csv = api.list_format() == OutputFormat::csv;
+    const ExitCode shown = is_csv ? print_usage_csv(usage) : api.show(usage, usage_text);
     if (const std::string from = text_at(usage, "detailsFrom"); !from.empty())
         api.fail("counts before " + from +
                      " were removed by the retention rule; --bucket 1d shows them by day",

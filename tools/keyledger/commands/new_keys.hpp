@@ -9,7 +9,9 @@ namespace keyledger { inline namespace tools {
 void add_new_key_flags(RequestBody& body);
 
 // Makes a call that creates a key, and shows the response, or the token alone with --quiet.
-ExitCode show_token(Api& api, const HttpCall& call);
+// It warns if the key has no scopes, and reads the workspace for that unless it is given.
+ExitCode show_token(Api& api, const HttpCall& call,
+                    const std::optional<HttpAnswer>& workspace = {});
 
 // New keys with the settings of others.
 ExitCode create_keys_like(Api& api);

@@ -68,7 +68,7 @@ std::string lost_secret_advice(const Api& api, const JsonValue& response, Secret
 }  // namespace
 
 ExitCode show_new_secret(Api& api, const HttpCall& call, SecretOf holder, SecretChange change,
-                         const Api::Details& details) {
+                         const Api::Details& details, const TakeItem& after_showing) {
     if (api.prints_curl()) return api.print_curl(call);
     const std::string word = secret_word(holder);
     const bool is_key = holder == SecretOf::key;
@@ -99,6 +99,7 @@ ExitCode show_new_secret(Api& api, const HttpCall& call, SecretOf holder, Secret
     const ExitCode shown = is_quiet ? show(secret + "\n") : api.show(*response, details);
     if (shown != ExitCode::success) report_unwritten_secret(api, *response, holder, change);
     if (is_key) warn_of_denied_token(api, *response->find("key"), change);
+    if (shown == ExitCode::success && after_showing) after_showing(*response);
     return shown;
 }
 

@@ -11,9 +11,10 @@ namespace keyledger { inline namespace tools {
 enum class SecretOf { key, webhook, edge_group };
 enum class SecretChange { created, rotated };
 
-// Makes the call, and shows its response, or only the secret with --quiet.
+// Makes the call, and shows its response, or only the secret with --quiet. `after_showing`
+// gets the response once the user has the secret.
 ExitCode show_new_secret(Api& api, const HttpCall& call, SecretOf holder, SecretChange change,
-                         const Api::Details& details);
+                         const Api::Details& details, const TakeItem& after_showing = {});
 
 // Says that the secret in this response could not be written, and how to get another one.
 ExitCode report_unwritten_secret(const Api& api, const JsonValue& response, SecretOf holder,

@@ -133,6 +133,7 @@ ExitCode Results::show() const {
         case OutputFormat::ndjson:
             for (const JsonValue& item : items_.items) out += to_json(item) + "\n";
             break;
+        case OutputFormat::csv:  // this command doesn't offer it
         case OutputFormat::table:
             out = table();
             break;

@@ -47,7 +47,7 @@ bool edge_lacks_lease(const HttpAnswer& readiness) {
 Finding judge_edge_readiness(const HttpAnswer& readiness, std::string_view metrics) {
     if (gauge_of(metrics, "keyledger_edge_feed_mismatch") == 1) {
         return {Health::fail, "light edge",
-                "it refuses checks: its feed doesn't match what the ledger has signed",
+                "it denies checks: its feed doesn't match what the ledger has signed",
                 "keep its log; see docs/operate/runbooks.md, A light edge reports a mismatch"};
     }
     const std::string advice =
@@ -166,7 +166,7 @@ std::vector<Finding> describe_outages(const std::vector<JsonValue>& workspaces) 
         const std::string limit = text_at(workspace, "staleFor");
         std::string choice =
             limit.empty() ? "answers without a time limit" : "answers for " + limit;
-        if (text_at(workspace, "onStale") != "serve") choice = "refuses checks";
+        if (text_at(workspace, "onStale") != "serve") choice = "denies checks";
         slugs[choice].push_back(text_at(workspace, "slug"));
     }
     std::vector<Finding> findings;
@@ -175,7 +175,7 @@ std::vector<Finding> describe_outages(const std::vector<JsonValue>& workspaces) 
         std::string what = "a cut-off node " + choice + " in " + some_edge_names(names);
         // Any key or customer may have a quota of its own, so the plans alone can't rule this out.
         if (choice.starts_with("answers"))
-            what += ", but refuses exact quotas at once, and others after one overdraft";
+            what += ", but denies exact quotas at once, and others after one overdraft";
         findings.push_back(
             {Health::ok, "outages", what,
              choice.starts_with("answers for")

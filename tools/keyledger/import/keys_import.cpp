@@ -1,12 +1,15 @@
 #include "tools/keyledger/import/keys_import.hpp"
 
+#include "http/import/import_first_reading.hpp"
 #include "http/import/run_import.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/moment.hpp"
+#include "ledger/base/text_decoder.hpp"
 #include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/import/import_state.hpp"
+#include "tools/keyledger/import/kong_file.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
@@ -15,6 +18,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 
 namespace keyledger { inline namespace tools {
 
@@ -173,7 +177,12 @@ Called<> import_named_file(Api& api, ImportOptions& options) {
     InputFile file(options.file_name);
     ImportCommand command(api, options.file_name);
     ProgressLine progress;
-    return run_import(api, options, file, command, progress);
+    if (!file.problem().empty() || !is_kong_configuration(decoded_text(file.peek())))
+        return run_import(api, options, file, command, progress);
+    const std::string keys = TRY(kong_key_lines(file));
+    const std::atomic<bool> is_abandoned = false;
+    InputFile converted(keys, is_abandoned);
+    return run_import(api, options, converted, command, progress);
 }
 
 }  // namespace

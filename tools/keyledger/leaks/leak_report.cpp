@@ -215,7 +215,7 @@ private:
             say("kept an administrator key that no other can replace; use --force to revoke it");
         print_error(std::to_string(counts_["revoked"]) + " revoked, " +
                     std::to_string(counts_["already_revoked"]) + " already revoked, " +
-                    counted(counts_["secret_ended"], "older secret", "older secrets") + " ended, " +
+                    counted(counts_["secret_ended"], "older token", "older tokens") + " ended, " +
                     std::to_string(unknown) + " unknown, " + std::to_string(refused) + " refused");
         if (refused > 0) return ExitCode::conflict;
         TRY(all_read);

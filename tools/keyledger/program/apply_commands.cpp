@@ -11,7 +11,7 @@ constexpr CommandFlag flags[] = {
     repeatable({"file", "FILE", "YAML or JSON file, or a directory of them; - is standard input"}),
     {"dry-run", "", "Only show the differences; exit code 8 if there are any"},
     {"prune", "", "Remove plans, named webhooks and edge groups that their sections lack"},
-    {"secrets-to", "DIR", "Directory for the secrets of new webhooks and edge groups"},
+    {"secrets-to", "DIR", "Directory for new webhooks' secrets and edge groups' tokens"},
     {"yes", "", "Don't ask; required to keep less, or to prune without a terminal"},
     {"reason", "TEXT", "Why; recorded with every change"},
     {"export", "", "Print the current configuration as YAML, without secrets"},

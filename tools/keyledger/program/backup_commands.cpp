@@ -102,7 +102,8 @@ constexpr CommandRow rows[] = {
      .about = "Oldest first. It needs neither a server nor the key that decrypts the backups.\n"
               "Exit code 3 if there are none, 6 if a manifest is damaged.\n",
      .example = "keyledger backups list --from s3://acme/keys --limit 10\n",
-     .flags = backup_list_flags},
+     .flags = backup_list_flags,
+     .more_outputs = csv_output},
     {.run = run_restore,
      .words = "restore",
      .summary = "Restore a backup",

@@ -34,7 +34,7 @@ constexpr CommandFlag meter =
 constexpr CommandFlag free_environments = {
     "free", "LIST", "All environments whose checks cost nothing, comma-separated"};
 constexpr CommandFlag on_stale = {"on-stale", "deny|serve",
-                                  "Whether a node that is cut off refuses checks or answers them"};
+                                  "Whether a node that is cut off denies checks or answers them"};
 constexpr CommandFlag stale_for = {"stale-for", "DURATION",
                                    "With --on-stale serve: for how long at most, such as 15m"};
 constexpr CommandFlag suspend_unused_after = {
@@ -82,7 +82,7 @@ constexpr CommandFlag update_flags[] = {
     repeatable({"remove-meter", "NAME", "Remove a meter that no limit uses; repeatable"}),
     {"default-plan", "SLUG", "Make each new owner a customer on this plan"},
     repeatable({"portal-origin", "URL", "A site that may show the portal in a frame; repeatable"}),
-    {"portal-max-grace", "DURATION", "How long a customer's old token may outlast its renewal"},
+    {"portal-max-grace", "DURATION", "How long a customer's old token may outlast its rotation"},
     {"portal-statements", "true|false", "Show customers their statements [only with meters]"},
     {"portal-color", "COLOR", "Main color of the portal, such as '#5b3df5'"},
     {"portal-font", "NAMES", "Fonts of the portal, such as 'Inter, sans-serif'"},
@@ -143,7 +143,7 @@ constexpr CommandFlag access_flags[] = {
 };
 constexpr CommandFlag explain_flags[] = {
     {"at", "SEQ|TIME", "As of this event or time, instead of now; can be in the future"},
-    {"secret", "NUMBER", "Version of the key's secret to explain [newest]"},
+    {"secret", "NUMBER", "Version of the key's token to explain [newest]"},
     {"derived", "FILE", "Explain the derived token in this file; - is standard input"},
     {"cost", "NUMBER", "Quota units that the check would consume [1]"},
     {"meter", "LIST", "Units of meters, such as emails=3; a name alone counts 1"},

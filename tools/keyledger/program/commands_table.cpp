@@ -13,6 +13,7 @@
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/cli/command_settings.hpp"
 #include "tools/keyledger/cli/token_inspect.hpp"
+#include "tools/keyledger/commands/completed_names.hpp"
 #include "tools/keyledger/datadir/init.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/logging/logging.hpp"
@@ -82,6 +83,7 @@ ExitCode inspect_token_given(const CommandLine& line) {
 }
 
 ExitCode print_completion(const CommandLine& line) {
+    if (line.has("names")) return print_completed_names(line);
     const std::string shell = line.arguments.empty() ? "" : line.arguments.front();
     if (shell == "bash") return show(bash_completion(commands_with_aliases()));
     if (shell == "zsh") return show(zsh_completion(commands_with_aliases()));
@@ -105,6 +107,11 @@ ExitCode print_help(const CommandLine& line) {
 constexpr CommandFlag token_inspect_flags[] = {
     {"file", "FILE", "File to read the token from [standard input]"},
     {.name = "output", .value = "FORMAT", .help = "json, ndjson or table [table]", .letter = 'o'},
+};
+
+constexpr CommandFlag completion_command_flags[] = {
+    {"names", "KIND",
+     "Used by the scripts: print the workspaces or plans for the command line on standard input"},
 };
 
 constexpr CommandFlag help_flags[] = {
@@ -186,10 +193,12 @@ constexpr CommandRow local_rows[] = {
     {.run = print_completion,
      .words = "completion",
      .summary = "Print a shell completion script",
-     .about = "For bash, zsh and fish.\n",
+     .about = "For bash, zsh and fish. To offer workspaces and plans, the script asks the server\n"
+              "that the command would use, and waits for at most a second.\n",
      .example = "source <(keyledger completion bash)\n"
                 "keyledger completion zsh > /usr/local/share/zsh/site-functions/_keyledger\n"
                 "keyledger completion fish > ~/.config/fish/completions/keyledger.fish\n",
+     .flags = completion_command_flags,
      .argument = "SHELL",
      .argument_words = "bash zsh fish"},
     {.run = print_version,

@@ -8,7 +8,7 @@
 namespace keyledger { inline namespace tools {
 
 // A command is NOUN VERB [ID], or one word. Collections are plural, and their verbs are list, get,
-// create, update and delete; `set` creates or replaces, and any other verb names an action.
+// create, update and delete; `set` creates or changes, and any other verb names an action.
 CommandTable commands_table();
 // The same, and a row for each older spelling.
 CommandTable commands_with_aliases();
@@ -47,6 +47,14 @@ std::span<const CommandRow> audit_command_rows();
 // `keyledger backup` and `keyledger restore`.
 std::span<const CommandRow> backup_command_rows();
 
+// For a list that isn't paged. Those with ClientUse::lists have CSV anyway.
+inline constexpr std::string_view csv_output[] = {"csv"};
+
+inline constexpr CommandFlag denied_checks_flag = {"denied", "", "Only denied checks"};
+inline constexpr CommandFlag checks_since_flag = {"since", "TIME",
+                                                  "Only from this time on, such as -1h"};
+inline constexpr CommandFlag checks_limit_flag = {
+    "limit", "NUMBER", "Maximum number of lines [50, or all with --since]"};
 inline constexpr CommandFlag no_wait_flag = {"no-wait", "",
                                              "Return before all nodes and edges have the change"};
 inline constexpr CommandFlag as_of_flag = {"as-of", "SEQ|TIME",

@@ -1,5 +1,6 @@
 // `keyledger customers ...` and `keyledger statements list`.
 
+#include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/customers.hpp"
 #include "tools/keyledger/program/commands_table.hpp"
 #include "tools/keyledger/usage/statements.hpp"
@@ -51,7 +52,7 @@ constexpr CommandFlag list_flags[] = {
     {"plan", "SLUG", "Only customers with this plan"},
     {"search", "TEXT", "Only customers with this text in their name, owner or ID"},
     {"quota-used", "PERCENT", "Only customers who have used at least this much of their quota"},
-    {"refused", "", "Only customers with a key that is being refused"},
+    {"refused", "", "Only customers with a key that is being denied"},
     as_of_flag,
     {"order", "ORDER", "oldest, newest, name or quota; -name and -quota descend [oldest]"},
     {"health", "", "Also show the health of each customer"},
@@ -75,6 +76,8 @@ constexpr CommandFlag events_flags[] = {
     {"uses", "", "Include usage, charges and refunds"},
     {"order", "oldest|newest", "Sort order: which come first [oldest]"},
 };
+constexpr CommandFlag checks_flags[] = {workspace, denied_checks_flag, checks_since_flag,
+                                        checks_limit_flag};
 constexpr CommandFlag portal_flags[] = {
     workspace,
     {"person", "TEXT", "Who opens the portal, for the history of the keys"},
@@ -94,20 +97,21 @@ constexpr CommandFlag own_statement_flags[] = {
     strict};
 constexpr CommandFlag statement_flags[] = {
     workspace_of_all,
+    only_once({"owner", "TEXT", "Only the statements of this customer"}),
     {"period", "PERIOD", "last, current, or a date or time in the period [last]"},
     {"ended-after", "TIME", "Instead, every final statement that ended after this time"},
     excel,
     strict,
 };
-constexpr std::string_view statement_outputs[] = {"csv"};
 
 constexpr CommandRow rows[] = {
     {.run = via_api<set_named_customer>,
      .words = "customers set",
      .summary = "Create or update a customer",
      .about = "OWNER is your own ID of the customer, and every key with that owner is theirs.\n"
-              "Fields that you leave out stay as they are, and '' clears one. It is safe to\n"
-              "repeat, and reopens a closed customer.\n",
+              "It merges the flags into an existing customer: fields that you leave out stay\n"
+              "as they are, and '' clears one. It is safe to repeat, and reopens a closed\n"
+              "customer.\n",
      .example = "keyledger customers set cus_42 --workspace acme --name Globex --plan free\n",
      .flags = set_flags,
      .argument = "OWNER",
@@ -211,6 +215,18 @@ constexpr CommandRow rows[] = {
      .argument = "OWNER",
      .client = ClientUse::lists,
      .uses_default_workspace = true},
+    {.run = via_api<list_customer_checks>,
+     .words = "customers checks",
+     .summary = "List the recent checks of all of a customer's keys",
+     .about = "Like `keys checks`. A key counts for the time in which it belonged to the\n"
+              "customer. The list includes the charges and refunds to the customer itself.\n",
+     .example = "keyledger customers checks cus_42 --workspace acme\n"
+                "keyledger customers checks cus_42 --workspace acme --denied --since -1d -o csv\n",
+     .flags = checks_flags,
+     .argument = "OWNER",
+     .client = ClientUse::reads,
+     .more_outputs = csv_output,
+     .uses_default_workspace = true},
     {.run = via_api<open_customer_portal>,
      .words = "customers portal",
      .summary = "Open a portal session, and show its link",
@@ -229,7 +245,7 @@ constexpr CommandRow rows[] = {
      .flags = own_statement_flags,
      .argument = "OWNER",
      .client = ClientUse::reads,
-     .more_outputs = statement_outputs,
+     .more_outputs = csv_output,
      .uses_default_workspace = true},
     {.run = via_api<print_all_statements>,
      .words = "statements list",
@@ -247,7 +263,7 @@ constexpr CommandRow rows[] = {
          "keyledger statements list --workspace acme --period current\n",
      .flags = statement_flags,
      .client = ClientUse::reads,
-     .more_outputs = statement_outputs,
+     .more_outputs = csv_output,
      .uses_default_workspace = true},
 };
 

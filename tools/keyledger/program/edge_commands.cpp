@@ -46,7 +46,8 @@ constexpr CommandRow rows[] = {
      .example = "keyledger edges list\n"
                 "keyledger edges list --group us --state silent\n",
      .flags = list_flags,
-     .client = ClientUse::reads},
+     .client = ClientUse::reads,
+     .more_outputs = csv_output},
     {.run = via_api<run_edges_forget>,
      .words = "edges forget",
      .summary = "Drop a light edge that won't come back",
@@ -62,7 +63,7 @@ constexpr CommandRow rows[] = {
     {.run = via_api<run_edges_accept_history>,
      .words = "edges accept-history",
      .summary = "Let light edges drop the restrictions that a restore has lost",
-     .about = "After a restore, edges go on refusing keys that they had seen revoked or\n"
+     .about = "After a restore, edges go on denying keys that they had seen revoked or\n"
               "restricted. First repeat those changes with `keys compare --revoke`.\n"
               "Needs the scope cluster:write.\n",
      .example = "keyledger edges accept-history --reason 'compared with the old ledger'\n",
@@ -80,7 +81,8 @@ constexpr CommandRow rows[] = {
      .summary = "List edge groups, and how many edges each has",
      .about = "Needs the scope cluster:read.\n",
      .example = "keyledger edge-groups list\n",
-     .client = ClientUse::reads},
+     .client = ClientUse::reads,
+     .more_outputs = csv_output},
     {.run = via_api<run_edges_create_group>,
      .words = "edge-groups create",
      .summary = "Create an edge group and show its token, once",

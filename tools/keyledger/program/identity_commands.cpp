@@ -105,8 +105,8 @@ constexpr CommandRow rows[] = {
     {.run = via_api<run_identity_set>,
      .words = "identity set",
      .summary = "Replace the configuration of single sign-on and workloads",
-     .about = "FILE is JSON or YAML; - is standard input. If it has the `revision` that `identity "
-              "show`\n"
+     .about = "FILE is JSON or YAML; - is standard input. It replaces the whole configuration, so\n"
+              "whatever it leaves out is removed. If it has the `revision` that `identity get`\n"
               "prints, a change made since then gives exit code 5. Any change of `sso` signs all\n"
               "people out.\n",
      .example = "keyledger identity set identity.json\n",
@@ -123,7 +123,8 @@ constexpr CommandRow rows[] = {
      .words = "identity roles",
      .summary = "List the roles and their scopes",
      .example = "keyledger identity roles\n",
-     .client = ClientUse::reads},
+     .client = ClientUse::reads,
+     .more_outputs = csv_output},
 };
 
 }  // namespace identity_commands

@@ -105,7 +105,7 @@ constexpr CommandFlag list_flags[] = {
     {"never-expires", "", "Only keys without an expiry"},
     {"full-access", "", "Only keys that may use every scope"},
     {"quota-used", "PERCENT", "Only keys that have used at least this much of their quota"},
-    {"refused", "", "Only keys that are being refused"},
+    {"refused", "", "Only keys that are being denied"},
     {"revoked-tried", "", "Only revoked keys that were tried in the last 24 hours"},
     {"old-secret-in-use", "", "Only keys whose replaced token is still in use"},
     as_of_flag,
@@ -200,6 +200,7 @@ constexpr CommandFlag events_flags[] = {
     {"uses", "", "Include checks of the key"},
     {"order", "oldest|newest", "Sort order: which come first [oldest]"},
 };
+constexpr CommandFlag checks_flags[] = {denied_checks_flag, checks_since_flag, checks_limit_flag};
 constexpr CommandFlag usage_flags[] = {
     {"since", "TIME", "From this time on, such as 2026-12-22 or -7d [-24h]"},
     {"until", "TIME", "Before this time; a date includes the whole day"},
@@ -306,7 +307,7 @@ constexpr CommandRow rows[] = {
      .summary = "End the old tokens of a rotated key now",
      .about = "The current token stays valid. Use it once nobody needs the old token any more, or "
               "if the\n"
-              "old token leaked. `keys get` shows when each secret was last used.\n",
+              "old token leaked. `keys get` shows when each token was last used.\n",
      .example = "keyledger keys retire key_01J00000000000000000000000\n",
      .flags = retire_flags,
      .argument = "KEY",
@@ -363,6 +364,8 @@ constexpr CommandRow rows[] = {
          "digests. The exports of Unkey, better-auth, LiteLLM, Kong, Laravel Sanctum,\n"
          "djangorestframework-api-key and django-rest-knox are recognized. Hashes can be SHA-256,\n"
          "SHA-512, HMAC-SHA-256, bcrypt, PBKDF2, scrypt or Argon2.\n"
+         "Kong's declarative kong.yml is read too. A consumer's ACL groups become the column\n"
+         "acls, and the names of its plugins the column plugins.\n"
          "\n"
          "A value in a column that isn't understood, and could end or restrict a key, stops the\n"
          "import. Start with --dry-run, then map it with --column. --ignore-column lifts whatever\n"
@@ -424,13 +427,28 @@ constexpr CommandRow rows[] = {
      .flags = events_flags,
      .argument = "KEY",
      .client = ClientUse::lists},
+    {.run = via_api<list_key_checks>,
+     .words = "keys checks",
+     .summary = "List the recent checks of a key",
+     .about = "Shows the newest first, with charges and refunds. Identical checks that were\n"
+              "recorded together share a line, whose cost is their sum. JSON and CSV have more\n"
+              "fields than the table. With the ID of an account, it lists the checks of its keys.\n"
+              "It warns if checks may be missing, or were removed by the retention rule.\n"
+              "Needs the scopes events:read and keys:read.\n",
+     .example = "keyledger keys checks key_01J00000000000000000000000\n"
+                "keyledger keys checks key_01J00000000000000000000000 --denied --since -1h\n",
+     .flags = checks_flags,
+     .argument = "KEY",
+     .client = ClientUse::reads,
+     .more_outputs = csv_output},
     {.run = via_api<show_key_usage>,
      .words = "keys usage",
      .summary = "Show how often a key was checked, and with what results",
      .example = "keyledger keys usage key_01J00000000000000000000000 --since -7d --bucket 1d\n",
      .flags = usage_flags,
      .argument = "KEY",
-     .client = ClientUse::reads},
+     .client = ClientUse::reads,
+     .more_outputs = csv_output},
     {.run = via_api<find_tokens>,
      .words = "tokens find",
      .summary = "Find the owners of leaked tokens",
@@ -446,7 +464,8 @@ constexpr CommandRow rows[] = {
                 "keyledger tokens find --quiet < token.txt\n",
      .flags = find_flags,
      .client = ClientUse::reads,
-     .reads_token = true},
+     .reads_token = true,
+     .more_outputs = csv_output},
     {.run = via_api<revoke_tokens>,
      .words = "tokens revoke",
      .summary = "Revoke the keys of leaked tokens",

@@ -51,7 +51,7 @@ constexpr CommandFlag refusals_flags[] = {
     account,
     owner,
     {"key", "ID", "Only this key"},
-    {"since", "TIME", "Only causes that have refused a check since this time [-24h]"},
+    {"since", "TIME", "Only causes that have denied a check since this time [-24h]"},
 };
 constexpr std::string_view export_outputs[] = {"csv", "cloudevents"};
 
@@ -75,14 +75,16 @@ constexpr CommandRow rows[] = {
                 "keyledger usage top --workspace acme --order=-denied --limit 20\n",
      .flags = top_flags,
      .client = ClientUse::reads,
+     .more_outputs = csv_output,
      .uses_default_workspace = true},
     {.run = via_api<show_usage_refusals>,
      .words = "usage refusals",
-     .summary = "Show why and since when a customer is refused",
+     .summary = "Show why and since when a customer's checks are denied",
      .about = "Needs one of --account, --owner and --key. The most pressing cause comes first.\n",
      .example = "keyledger usage refusals --workspace acme --owner globex\n",
      .flags = refusals_flags,
      .client = ClientUse::reads,
+     .more_outputs = csv_output,
      .uses_default_workspace = true},
 };
 

@@ -82,7 +82,8 @@ constexpr CommandRow rows[] = {
          "  gone            the receiver answered 410; new notices try again, with a back-off\n"
          "  secret_missing  the leader lacks the log key that the secret is derived from\n",
      .example = "keyledger webhooks list\n",
-     .client = ClientUse::reads},
+     .client = ClientUse::reads,
+     .more_outputs = csv_output},
     {.run = via_api<show_webhook>,
      .words = "webhooks get",
      .summary = "Show a webhook, and the notices that failed",

@@ -5,11 +5,17 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
 
-enum class OutputFormat : std::uint8_t { table, json, ndjson };
+enum class OutputFormat : std::uint8_t { table, json, ndjson, csv };
+
+// A list's CSV has the columns of its table, also the optional ones. Each is named by its JSON
+// member or, if it is computed, by its title in camel case.
+std::string csv_heading(std::span<const Column> columns);
+std::string csv_item(const JsonValue& item, std::span<const Column> columns);
 
 // `columns` outlives it.
 class ItemStream {

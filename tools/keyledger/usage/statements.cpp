@@ -192,8 +192,10 @@ bool print_statement_rows(const Api& api, ReceivedStatements& received) {
 
 ExitCode print_statements_of(Api& api, const std::string& path) {
     TRY(check_excel_flag(api));
-    const Parameters parameters =
+    Parameters parameters =
         parameters_of(api.line(), {{"period", "period"}, {"ended-after", "endedAfter"}});
+    // --owner only filters the list, but a customer's own route would default to all periods.
+    if (parameters.empty() && api.line().has("owner")) parameters.emplace_back("period", "last");
     HttpCall call = api.call("GET", path + "/statements" + query_text(parameters));
     // A node that lags would leave out usage without a sign.
     call.headers.push_back({"X-Ledger-At-Least", "latest"});
@@ -215,6 +217,7 @@ ExitCode print_statements_of(Api& api, const std::string& path) {
 }  // namespace
 
 ExitCode print_all_statements(Api& api) {
+    if (api.line().has("owner")) return print_customer_statements(api);
     return print_statements_of(api,
                                "/v1/workspaces/" + url_encoded(*api.line().value("workspace")));
 }
