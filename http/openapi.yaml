@@ -3998,12 +3998,15 @@ paths:
       operationId: explainKey
       summary: Explain why a key is allowed or denied
       description: |
-        Scopes `keys:read` and `events:read`. Returns each rule in the order in which a check evaluates them,
-        with the event behind its result, for the newest token of the key or an older one. For a time in the
-        future, it assumes that nothing changes until then. Also 404 if `at` is before the key was created.
+        Scopes `keys:read` and `events:read`. Returns each rule in the order in which a check evaluates them, with the
+        event behind its result. It explains the key's newest token, unless you name an older one.
 
-        It can't tell whether a rate limit was reached. An account's rate limit appears only if the key has none,
-        and without an event.
+        Without `at`, it also judges the present window of each rate limit, as this node has counted it. With `at`, it
+        can't tell whether a rate limit was reached, because the ledger doesn't keep those windows. An account's rate
+        limit appears without an event.
+
+        For a time in the future, it assumes that nothing changes until then. The response is also 404 if `at` is
+        before the key was created.
       parameters:
         - name: at
           in: query
@@ -4064,6 +4067,14 @@ paths:
           schema:
             type: string
             minLength: 1
+        - name: cost
+          in: query
+          description: The cost of the check. It also counts on the meters of the check's scopes.
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 1000000000
+            default: 1
       responses:
         '200':
           description: The rules, and which of them decided.
@@ -7150,6 +7161,12 @@ paths:
           description: If true, only access by a wildcard or by an empty list of scopes; can't be combined with `scope`.
           schema:
             type: boolean
+        - name: scope
+          in: query
+          description: 'Default: one item for each scope that a key has.'
+          schema:
+            $ref: '#/components/schemas/Scope'
+        - $ref: '#/components/parameters/resourceParam'
         - name: includePending
           in: query
           description: |
@@ -7157,12 +7174,6 @@ paths:
             combined with `since` or `until`.
           schema:
             type: boolean
-        - name: scope
-          in: query
-          description: 'Default: one item for each scope that a key has.'
-          schema:
-            $ref: '#/components/schemas/Scope'
-        - $ref: '#/components/parameters/resourceParam'
       responses:
         '200':
           description: One page, sorted by workspace, scope and key.
@@ -7435,24 +7446,33 @@ paths:
       operationId: authorize
       summary: Check the token of a client request, for gateways
       description: |
-        All methods are answered the same way, except for CORS preflight requests. The client's token is
-        expected in `Authorization` or `X-Api-Key`, as the client sent it, or in the one header that
-        `X-Keyledger-Key-Header` names, and also in the places of the workspace's `tokenFrom`. For those, the
-        client's query is read from this request and from `X-Forwarded-Uri`. The rest of the query, and the body,
-        are ignored. The caller is trusted as for
-        `/v1/verify`, or sends a key with `keys:check` or `keys:verify` in `X-Keyledger-Caller`. A caller in
-        `trusted_proxies`, or with such a key, can pass the client's address in `X-Forwarded-For`: the rightmost
-        address that is not a trusted proxy is used, with or without a port. Without it, the caller's own
-        address is used. For keys with `allowedOrigins`, the origin is read from `Origin`, or else from `Referer`.
+        A gateway forwards the headers of a client's request here, and lets the request through if the status is 200.
+        Otherwise the response is the denial to send to the client. All methods are answered the same way, except for
+        CORS preflight requests.
 
-        A check costs one unit. For another cost, from 0 to 1000000000, put the segment `cost=N` before the
-        workspace in any path of `/v1/authorize` or `/v1/ext-authz`: `/v1/authorize/cost=5/acme/leads:read`.
-        Likewise, `environment=NAME` denies the keys of all other environments with `wrong_environment`:
+        The client's token is read from `Authorization` or `X-Api-Key`, or instead from the one header that
+        `X-Keyledger-Key-Header` names. It is also read from the places in the workspace's `tokenFrom`. If those
+        include a query parameter, the query of this request and that of `X-Forwarded-Uri` are searched. The rest of
+        the query, and the body, are ignored.
+
+        The gateway must be trusted as for `/v1/verify`, or send a key with `keys:check` or `keys:verify` in
+        `X-Keyledger-Caller`. If it has such a key or is in `trusted_proxies`, it can pass the client's address in
+        `X-Forwarded-For`. The server then uses the rightmost address that is not a trusted proxy, with or without a
+        port. Otherwise it uses the gateway's own address. For keys with `allowedOrigins`, the origin is read from
+        `Origin`, or else from `Referer`.
+
+        A check costs one unit. For another cost, from 0 to 1000000000, put the segment `cost=N` before the workspace
+        in any path of `/v1/authorize` or `/v1/ext-authz`: `/v1/authorize/cost=5/acme/leads:read`. Likewise,
+        `environment=NAME` denies the keys of all other environments with `wrong_environment`:
         `/v1/authorize/environment=live/acme/leads:read`. The two can come in either order, each once.
 
-        A CORS preflight request (`OPTIONS` with `Access-Control-Request-Method`) without a token returns 200
-        without `X-Key-*` headers, and does not count as a check. Answer it in the gateway, as the recipes do: if the
-        gateway forwards it, a request without a key reaches the application.
+        A CORS preflight request (`OPTIONS` with `Access-Control-Request-Method`) without a token returns 200 without
+        `X-Key-*` headers, and does not count as a check. Answer it in the gateway, as the recipes do: if the gateway
+        forwards it, a request without a key reaches the application.
+
+        A gateway that drops the body of a denial, as nginx does, can send `X-Keyledger-Want-Cause` with any value.
+        The denial may then have `X-Keyledger-Cause`, with which `/v1/errors/{workspace}/{code}` gives the same
+        message.
       security:
         - caller: []
         - {}
@@ -7483,7 +7503,9 @@ paths:
       tags: [Checks]
       operationId: authorizeScopes
       summary: Check a client request for scopes
-      description: All methods are answered the same way.
+      description: |
+        Works like `/v1/authorize/{workspace}`, and also requires the scopes in the path. All methods are answered the
+        same way.
       security:
         - caller: []
         - {}
@@ -7529,7 +7551,9 @@ paths:
       tags: [Checks]
       operationId: authorizeResource
       summary: Check a client request for scopes and a resource
-      description: All methods are answered the same way.
+      description: |
+        Works like `/v1/authorize/{workspace}`, and also requires the scopes in the path, for one resource. All
+        methods are answered the same way.
       security:
         - caller: []
         - {}
@@ -7601,9 +7625,12 @@ paths:
       operationId: getDenial
       summary: Get the response body for a denial
       description: |
-        For gateways that discard the body of the authorization response. All methods are answered the same way.
-        Does not count as a check, and needs no authentication. Pass the client's `Origin` to get the CORS
-        headers of a denial.
+        For gateways that discard the body of the authorization response. All methods are answered the same way. Does
+        not count as a check, and needs no authentication. Pass the client's `Origin` to get the CORS headers of a
+        denial.
+
+        Also pass the denial's header `X-Keyledger-Cause`, so that the message names the same cause. A value that
+        doesn't fit the code is ignored.
       security: []
       responses:
         '401':
@@ -9275,6 +9302,12 @@ components:
         body has no `{code}`.
       schema:
         $ref: '#/components/schemas/Seq'
+    DenialCause:
+      description: |
+        Present if the request has `X-Keyledger-Want-Cause`, and the message names a cause beyond the code. Pass it
+        unchanged to `/v1/errors/{workspace}/{code}`.
+      schema:
+        type: string
     DenialCodeHeader:
       description: Why the check was denied. `/v1/ext-authz` omits it if the workspace's error body has no `{code}`.
       schema:
@@ -9621,6 +9654,8 @@ components:
           $ref: '#/components/headers/CacheControl'
         X-Keyledger-Code:
           $ref: '#/components/headers/DenialCodeHeader'
+        X-Keyledger-Cause:
+          $ref: '#/components/headers/DenialCause'
         WWW-Authenticate:
           $ref: '#/components/headers/WwwAuthenticate'
         Access-Control-Allow-Origin:
@@ -9649,6 +9684,8 @@ components:
           $ref: '#/components/headers/CacheControl'
         X-Keyledger-Code:
           $ref: '#/components/headers/DenialCodeHeader'
+        X-Keyledger-Cause:
+          $ref: '#/components/headers/DenialCause'
         WWW-Authenticate:
           $ref: '#/components/headers/WwwAuthenticate'
         X-RateLimit-Limit:
@@ -9687,6 +9724,8 @@ components:
           $ref: '#/components/headers/CacheControl'
         X-Keyledger-Code:
           $ref: '#/components/headers/DenialCodeHeader'
+        X-Keyledger-Cause:
+          $ref: '#/components/headers/DenialCause'
         Retry-After:
           $ref: '#/components/headers/RetryAfter'
         X-RateLimit-Limit:
@@ -13129,9 +13168,9 @@ components:
                 type: string
                 enum: [passed, failed, not_reached, not_asked]
                 description: |
-                  `not_reached`: an earlier rule has decided. `not_asked`: the request has no value for this
-                  rule. This is also the result of `rate_limited`, because rate limits are counted only in
-                  memory.
+                  Whether the key passes the rule. `not_reached` means that an earlier rule has decided, and
+                  `not_asked` that the request has no value for this rule. `rate_limited` is `not_asked` unless this
+                  node knows that the window is full, because other nodes may have counted more.
               detail:
                 type: [string, 'null']
                 description: |
@@ -13141,6 +13180,11 @@ components:
                 type: string
                 enum: [quota, account-quota]
                 description: Whose quota the rule `quota_exceeded` shows. Only if the key's account has a quota.
+              remaining:
+                type: integer
+                description: |
+                  What is left in the present window of the rate limit, as this node has counted it. Omitted with `at`.
+                minimum: 0
               limitName:
                 type: string
                 description: The named limit that the rule shows, because it denies the check or no other limit applies.
@@ -13184,6 +13228,16 @@ components:
                         type: boolean
                         description: Present if a customer acted in the portal. Then `reason` begins with their name.
                   - type: 'null'
+        recentDenials:
+          type: object
+          description: Present if the key is valid now, but checks of it got 429 in about the last five minutes.
+          properties:
+            rate_limited:
+              type: integer
+              description: How many exceeded a rate limit. Omitted if 0.
+            quota_exceeded:
+              type: integer
+              description: How many exceeded a quota. Omitted if 0.
         decidedBy:
           type: [string, 'null']
           description: The rule that denies the check. Null if none does.
@@ -13874,7 +13928,8 @@ components:
           description: |
             The last refused check of the last 24 hours, until a check passes or the key, its account or their plan
             changes. A passed check doesn't clear a `rate_limited` of the last 5 minutes. An account has the newest
-            refusal of its keys that are not revoked.
+            refusal of its keys that are not revoked. A `quota_exceeded` also ends when a credit, a refund or a new
+            window has given the quota units again.
           required: [code, at]
           properties:
             code:
@@ -16627,7 +16682,8 @@ components:
         included:
           type: [integer, 'null']
           format: int64
-          description: The quota's limit, if its window is the billing period.
+          description: |
+            The limit of the quota, or else of the main named quota on `cost`, if its window is the billing period.
         allowed:
           type: integer
           format: int64
@@ -16797,7 +16853,9 @@ components:
           type: [integer, 'null']
           format: int64
           minimum: 0
-          description: The quota's limit, if its window is the billing period. It isn't prorated.
+          description: |
+            The limit of the quota, or else of the main named quota on `cost`, if its window is the billing period. It
+            isn't prorated.
         cost:
           type: integer
           description: The number of units, less refunds. It is not a price.

@@ -322,6 +322,7 @@ export type Explanation = {
     result: "passed" | "failed" | "not_reached" | "not_asked";
     detail: string | null;
     limit?: "quota" | "account-quota";
+    remaining?: number;
     limitName?: string;
     meter?: string;
     account?: KeyId;
@@ -337,6 +338,10 @@ export type Explanation = {
       inPortal?: boolean;
     } | null;
   }[];
+  recentDenials?: {
+    rate_limited?: number;
+    quota_exceeded?: number;
+  };
   decidedBy: string | null;
 };
 export type FailedNotice = UndeliveredNotice & {
