@@ -9,6 +9,8 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
+from search_hints import UNSEARCHED, front_matter
+
 # The first two alternatives skip code.
 LINK = re.compile(
     r'^ *```.*?^ *```$|`[^`\n]*`|(\]\(|\b(?:src|srcset)=")(?![a-z]+:|/)([^)"#\s]+)',
@@ -19,15 +21,6 @@ PICTURES = (".svg", ".webp", ".png")
 # A larger file is only offered as a download.
 SHOWN_BYTES_MAX = 100_000
 REPLACED = {"tools/SETTINGS.md": "docs/reference/settings.md"}
-# The first match sets a page's weight in search results.
-SEARCH = (
-    (r"docs/reference/(api/|commands|settings)", "boost: 0.3"),
-    (r"docs/reference/errors", "boost: 2"),
-    (r"docs/contributing/|CHANGELOG|tools/bench/RESULTS", "boost: 0.1"),
-    (r"docs/README|tools/gateways/.*/", "exclude: true"),
-    (r"docs/|README|SECURITY|tools/(clients|gateways)/", "boost: 1"),
-    (r"", "exclude: true"),
-)
 
 
 def copy_linked(root: Path, pages: Iterable[str], generated: dict[str, str], output: Path) -> None:
@@ -69,12 +62,7 @@ def copy_linked(root: Path, pages: Iterable[str], generated: dict[str, str], out
         page = min(waiting - done)
         done.add(page)
         text = LINK.sub(follow, texts.get(page) or (root / page).read_text())
-        search = next(weight for pattern, weight in SEARCH if re.match(pattern, page))
-        write(page, (front_matter(search) + for_mkdocs(text)).encode())
-
-
-def front_matter(search: str) -> str:
-    return f"---\nsearch:\n  {search}\n---\n"
+        write(page, (front_matter(page) + for_mkdocs(text)).encode())
 
 
 def folder_page(name: str, folder: Path) -> str:
@@ -85,7 +73,7 @@ def folder_page(name: str, folder: Path) -> str:
 
 def source_page(name: str, file: Path) -> str:
     return (
-        f"{front_matter('exclude: true')}# {name}\n\n[Download]({file.name}){{download}}\n\n"
+        f"{UNSEARCHED}# {name}\n\n[Download]({file.name}){{download}}\n\n"
         f"``````{file.suffix[1:]}\n{file.read_text()}\n``````\n"
     )
 

@@ -8,17 +8,22 @@ validation:
   anchors: warn
 theme:
   name: material
+  custom_dir: theme
   font: false  # The site makes no request to another host.
-  icon:
-    logo: material/key-variant
+  logo: assets/logo.svg
+  favicon: assets/logo.svg
   palette:
     - media: "(prefers-color-scheme)"
       toggle: {icon: material/brightness-auto, name: Switch to light mode}
     - media: "(prefers-color-scheme: light)"
       scheme: default
+      primary: custom
+      accent: custom
       toggle: {icon: material/brightness-7, name: Switch to dark mode}
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
+      primary: custom
+      accent: custom
       toggle: {icon: material/brightness-4, name: Follow the system}
   features:
     - content.code.copy
@@ -27,7 +32,6 @@ theme:
     - navigation.tabs
     - toc.follow
 extra_css: [site.css]
-extra_javascript: [site.js]
 plugins:
   - search:
       separator: '[\s\-,:;!?=\[\]{}()"`/.]+'

@@ -1,11 +1,11 @@
-"""The builder of the site, on a small manual. A step of tools/test builds the real one."""
+"""The builder of the site on a small manual, and the search of the real one."""
 
-import html
 import json
 import re
+import runpy
 import subprocess
 
-from harness.program import ROOT
+from harness.program import BINARY, ROOT
 
 from repository.tree import TreeCase
 
@@ -39,19 +39,42 @@ MANUAL = {
     "tools/gateways/nginx/conf.d/a.conf": "auth_request",
     "tools/gateways/nginx/root.key": "secret",
     "http/openapi.yaml": API,
+    "docs/reference/conventions.md": "# Conventions\n",
+    "docs/build/clients.md": "# Client libraries\n",
     "program": PROGRAM,
 }
+# What a newcomer types, and the page that must come first.
+SEARCHES = {
+    "create key": "docs/reference/api/keys.html#createKey",
+    "How do I create a key": "docs/reference/api/keys.html#createKey",
+    "pagination": "docs/reference/conventions.html#pagination",
+    "overage": "docs/build/meters.html#overage",
+    "revoking keys": "docs/reference/api/keys.html#revokeKey",
+    "rate limit": "docs/build/limits.html",
+    "backup": "docs/operate/backup.html",
+    "webh": "docs/build/webhooks.html",
+    "sso": "docs/administer/identity.html",
+    "--trusted-networks": "docs/reference/settings.html#trusted_networks",
+}
+
+
+def build_site(root, program, folder):
+    """Builds it in folder/site, without the API's recorded examples, which need servers."""
+    subprocess.run([ROOT / "tools/python-tools", "mkdocs"], check=True)
+    operations = re.findall(r"operationId: (\w+)", (root / "http/openapi.yaml").read_text())
+    recording = folder / "recording.json"
+    recording.write_text(json.dumps({"reasons": dict.fromkeys(operations, "None was made.")}))
+    command = [ROOT / "build/mkdocs/bin/python", ROOT / "tools/manual/build_site.py"]
+    command += [root, program, folder / "site", recording]
+    return subprocess.run(command, capture_output=True, text=True)
 
 
 class Site(TreeCase):
     def build(self, changes):
-        subprocess.run([ROOT / "tools/python-tools", "mkdocs"], check=True)
         root = self.plant(MANUAL | changes).root
         (root / "program").chmod(0o755)
         self.site = root / "site"
-        command = [ROOT / "build/mkdocs/bin/python", ROOT / "tools/manual/build_site.py"]
-        command += [root, root / "program", self.site]
-        return subprocess.run(command, capture_output=True, text=True)
+        return build_site(root, root / "program", root)
 
     def text(self, path):
         return (self.site / path).read_text()
@@ -73,16 +96,6 @@ class Site(TreeCase):
         self.assertIn('href="../operate/backup.html"', self.text("docs/backup.md/index.html"))
         self.assertNotRegex(self.text("index.html"), r'<(link|script|img)[^>]*"(https?:)?//')
 
-    def test_a_route_has_a_curl_command_that_a_shell_reads_as_meant(self):
-        self.assertEqual(self.build({}).returncode, 0)
-        blocks = re.findall(r"<code>(.*?)</code>", self.text("docs/reference/api/keys.html"), re.S)
-        texts = [html.unescape(re.sub("<.*?>", "", block)) for block in blocks]
-        (command,) = (text for text in texts if text.startswith("curl -X"))
-        setup = 'curl() { printf "%s\\n" "$@"; }; KEYLEDGER_URL=U KEYLEDGER_TOKEN=T id=7; '
-        words = subprocess.check_output(["sh", "-uc", setup + command], text=True).splitlines()
-        request = ["-X", "POST", "U/v1/keys/7:suspend", "-H", "Authorization: Bearer T"]
-        self.assertEqual(words, [*request, "--json", json.dumps({"reason": "it's $HOME"})])
-
     def test_a_broken_link_fails_the_build(self):
         self.assert_fails({"README.md": "[a](docs/gone.md)"}, "gone.md")
 
@@ -95,3 +108,33 @@ class Site(TreeCase):
     def test_a_description_that_no_page_shows_fails_the_build(self):
         hidden = API + "    Odd: {contains: {description: Overlooked.}}"
         self.assert_fails({"http/openapi.yaml": hidden}, "Overlooked")
+
+    def test_it_has_the_colors_and_the_logo_of_the_console(self):
+        self.assertEqual(self.build({}).returncode, 0)
+        web = ROOT / "http/console/web"
+        console = (web / "base.css").read_text()
+        pairs = re.findall(r"(--[\w-]+): light-dark\((#\w+), (#\w+)\)", console)
+        for column, scheme in enumerate(("default", "slate"), 1):
+            rule = re.search(rf"scheme={scheme}\] {{(.*?)}}", self.text("site.css"), re.S)[1]
+            colors = set(re.findall(r"(--[\w-]+): (#\w+)", rule))
+            self.assertTrue(colors)
+            self.assertLessEqual(colors, {(pair[0], pair[column]) for pair in pairs})
+        self.assertIn('rel="icon" href="assets/logo.svg"', self.text("index.html"))
+        shape = re.search(r"path d='(.*?)'", (web / "console.html").read_text())[1]
+        self.assertIn(shape, self.text("assets/logo.svg"))
+
+
+class Search(TreeCase):
+    def test_the_page_that_explains_a_subject_comes_first(self):
+        folder = self.plant({}).root
+        result = build_site(ROOT, BINARY, folder)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        script = ROOT / "tests/black_box/repository/site_search.mjs"
+        found = json.loads(subprocess.check_output(["node", script, folder / "site", *SEARCHES]))
+        for query, page in SEARCHES.items():
+            with self.subTest(query):
+                self.assertRegex(str(found[query]), f"^{re.escape(page)}(#|$)")
+
+    def test_keywords_belong_to_pages_that_exist(self):
+        pages = runpy.run_path(ROOT / "tools/manual/search_hints.py")["KEYWORDS"]
+        self.assert_none(page for page in pages if not (ROOT / page).exists())
