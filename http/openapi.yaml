@@ -10266,8 +10266,8 @@ components:
     NamedLimits:
       type: [object, 'null']
       description: |
-        Limits by name, at most 4 for each meter. Only customers can have such a plan. Omitted if empty. Needs ledger
-        format 6.
+        Rate limits and quotas on meters, by a name of your choice. Each meter can have at most 4. Only customers can
+        have a plan with named limits. Omitted if empty. Needs ledger format 6.
       maxProperties: 128
       propertyNames:
         pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
@@ -10275,7 +10275,9 @@ components:
         $ref: '#/components/schemas/NamedLimit'
     NamedLimitPatches:
       type: [object, 'null']
-      description: Merged by name, and then field by field. Null removes an entry. Needs ledger format 6.
+      description: |
+        Changes to named limits, by name. Each is merged field by field with the limit of that name, and null removes
+        an entry. Needs ledger format 6.
       propertyNames:
         pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
       additionalProperties:
@@ -10305,7 +10307,9 @@ components:
           $ref: '#/components/schemas/TimeOrNull'
           description: When the current window ends. Null if the limit never resets.
     NamedLimitInForce:
-      description: Its `overage` is within the customer's cap. Only a quota shows its use.
+      description: |
+        A named limit as it applies to a customer. Its `overage` is lowered to the customer's cap. Only a quota also
+        shows how much is used.
       allOf:
         - $ref: '#/components/schemas/NamedLimit'
         - $ref: '#/components/schemas/NamedLimitUse'
@@ -11353,7 +11357,8 @@ components:
           description: When `nextPlan` takes effect. Omitted if no change of plan is scheduled.
         namedLimits:
           description: |
-            In a customer's account, their own fields. From `/v1/me`, a `NamedLimitState` for each limit in force.
+            In a customer's account, the fields in which their named limits differ from their plan's. From `/v1/me`,
+            what is left of each named limit in force, as a `NamedLimitState`.
           type: object
           additionalProperties:
             allOf:
@@ -11404,7 +11409,7 @@ components:
           description: |
             What kind of record this is: `account`, `person` or `workload`. Omitted for a key with a token.
         role:
-          description: Only for a person or workload. The role that has exactly its scopes.
+          description: The role that has exactly the scopes of this person or workload. Other records omit it.
           type: [string, 'null']
         trust:
           description: |
@@ -12947,7 +12952,7 @@ components:
         nextCursor:
           $ref: '#/components/schemas/NextCursor'
     KeyProofAnchor:
-      description: Only on page 1. All pages are proved against it. The members are those of `KeyProof`.
+      description: What all pages of a proof are proved against. Only page 1 has it. Its fields are those of `KeyProof`.
       type: object
       required: [withUses, checkpoint, seal]
       properties:
@@ -13027,7 +13032,9 @@ components:
           type: boolean
           description: Present if a customer acted in the portal. Then `reason` begins with their name.
         limitedTo:
-          description: Present if `resourceScopes` or a plan's `scopes` left only these parts of a wildcard or empty list.
+          description: |
+            The only parts of a wildcard or empty list that the key could use. Present if `resourceScopes` or a plan's
+            `scopes` narrowed it.
           type: array
           items:
             $ref: '#/components/schemas/Scope'
@@ -13056,7 +13063,9 @@ components:
           $ref: '#/components/schemas/Time'
         kind:
           type: string
-          description: 'In `system`: `admin_key`, `session`, `link`, `person`, `invitation` or `workload`.'
+          description: |
+            What had access to `system`: an `admin_key`, `session`, `link`, `person`, `invitation` or `workload`.
+            Omitted for other workspaces.
         holder:
           description: The person, workload or admin key that a session or link belongs to.
           type: object
@@ -13069,7 +13078,7 @@ components:
               type: [string, 'null']
               description: Its name. Null if it was erased.
         boundTo:
-          description: Present if it could act only in these workspaces.
+          description: The only workspaces in which it could act. Omitted if it could act in all.
           type: array
           items:
             type: string
@@ -13120,7 +13129,7 @@ components:
           description: |
             With `since` or `until`: the end of the access, which is exclusive.
         boundTo:
-          description: Present if it could act only in these workspaces.
+          description: The only workspaces in which it could act. Omitted if it could act in all.
           type: array
           items:
             type: string
@@ -13174,8 +13183,9 @@ components:
               detail:
                 type: [string, 'null']
                 description: |
-                  What the rule requires: a time, the scopes of the key or those that are missing, its resource,
-                  its address ranges or origins, the remaining quota according to the ledger, or `not_in_ledger`.
+                  What the rule requires: a time, the scopes of the key or those that are missing, its resource, its
+                  address ranges or origins, the remaining quota according to the ledger, what is left of a rate limit
+                  that denies the check, or `not_in_ledger`.
               limit:
                 type: string
                 enum: [quota, account-quota]
@@ -13905,7 +13915,8 @@ components:
           description: The share of `total` that is used, rounded down. It is 100 if nothing is left.
         limitName:
           type: string
-          description: Only if the customer's fullest quota is a named one. `total` then includes its overage.
+          description: |
+            The name of the customer's fullest quota, if that is a named one. `total` then includes its overage.
     KeyHealth:
       type: object
       description: |
@@ -14059,7 +14070,8 @@ components:
           description: Reports what would happen, and changes nothing.
           type: boolean
         owners:
-          description: Only these owners. Without it, all.
+          description: |
+            The owners to adopt. Default: all.
           type: array
           minItems: 1
           maxItems: 1000
@@ -14772,7 +14784,9 @@ components:
           $ref: '#/components/schemas/Duration'
     DerivedToken:
       type: object
-      description: Present if a derived token was presented. The key's scopes and bounds are then narrowed by it.
+      description: |
+        The derived token that the client sent, which narrows the key's scopes and restrictions. Omitted for a key's
+        own token.
       required: [id, expiresAt]
       properties:
         id:
@@ -14800,7 +14814,9 @@ components:
       properties:
         grant_type:
           type: string
-          description: Either `client_credentials` or `urn:ietf:params:oauth:grant-type:token-exchange`.
+          description: |
+            `client_credentials` to get a derived token, or `urn:ietf:params:oauth:grant-type:token-exchange` to get a
+            workload's session.
         client_id:
           type: string
           description: The ID of the key or workload.
@@ -15159,7 +15175,8 @@ components:
           format: int64
           minimum: 1
         limitedTo:
-          description: Present if `resourceScopes` or a plan's `scopes` leave the key just these scopes.
+          description: |
+            The scopes that the key really has. Present if `resourceScopes` or a plan's `scopes` narrow its own.
           type: array
           items:
             $ref: '#/components/schemas/Scope'
@@ -15749,7 +15766,9 @@ components:
           $ref: '#/components/schemas/Time'
           description: When the webhook was last changed.
         secretExpiresAt:
-          description: Set after the ledger's signing key was rotated. Rotate the secret before this time.
+          description: |
+            The time by which you must rotate the secret. It is set after the ledger's signing key was rotated, and is
+            null otherwise.
           $ref: '#/components/schemas/TimeOrNull'
         secretId:
           type: string
@@ -15765,7 +15784,8 @@ components:
           items:
             type: string
         pausedUntil:
-          description: Set while nothing is sent because the receiver has asked for a pause.
+          description: |
+            The end of a pause that the receiver has asked for. Nothing is sent until then. Null if there is no pause.
           $ref: '#/components/schemas/TimeOrNull'
         state:
           type: string
@@ -15826,7 +15846,7 @@ components:
           description: The event that caused the notice.
         id:
           type: [string, 'null']
-          description: Its `webhook-id`.
+          description: The notice's `webhook-id`.
         type:
           description: The type of the notice.
           oneOf:
@@ -16249,7 +16269,9 @@ components:
             overage:
               type: integer
               format: int64
-              description: Only in a third notice, which says that this overage is used up too.
+              description: |
+                The overage in force. Only the third notice of a named quota has it, which says that the overage is
+                used up too.
             limit:
               type: integer
               description: The quota's limit, in units.
@@ -16718,7 +16740,7 @@ components:
             format: int64
         adjustmentsByEnvironment:
           type: object
-          description: The same for `adjustments`.
+          description: The `adjustments` by environment, in the same way as `environments` has the `cost`.
           additionalProperties:
             type: integer
             format: int64
@@ -17302,7 +17324,9 @@ components:
           description: Number of single values in other records.
         movesToFormat:
           type: integer
-          description: Only in a preview, and only if the erasure would move the ledger to a newer format.
+          description: |
+            The newer format to which the erasure would move the ledger. Only a preview has it, and only if the format
+            would change.
         unblocks:
           type: array
           description: Only in the response to a POST. Erased people whose block ends, because its record is erased.
@@ -17315,15 +17339,18 @@ components:
             $ref: '#/components/schemas/KeyId'
         remainingCount:
           type: integer
-          description: Only in the response to a POST. How many findings were not erased.
+          description: |
+            How many values that may name the person were found, but not erased. Only the response to a POST has it.
         remaining:
           type: array
-          description: Only in the response to a POST. The first 100 of them, the most urgent first.
+          description: |
+            The first 100 of the values that were not erased, the most urgent first. Only the response to a POST has
+            them.
           items:
             $ref: '#/components/schemas/RemainingValue'
         workingKeys:
           type: [integer, 'null']
-          description: In a preview, how many of them belong to the owner now and still work; otherwise null.
+          description: In a preview, how many of the `keys` belong to the owner now and still work. Null otherwise.
         revoked:
           type: integer
           description: Number of keys that were revoked with it.
@@ -17418,7 +17445,7 @@ components:
           description: The ID of the node or light edge.
         api:
           type: string
-          description: Its URL; empty if it is not known.
+          description: The URL of the node's API. Empty if it is not known.
         finished:
           type: boolean
           description: Whether the node has confirmed that none of its files has the data any more.
@@ -17630,7 +17657,9 @@ components:
           type: integer
           description: The number of lines of the file that were processed.
         resumedAfter:
-          description: Always 0.
+          description: |
+            The number of keys that an interrupted run had imported. It is always 0, because only the command can
+            resume an import.
           type: integer
         newCustomers:
           description: In a dry run, the owners who will become customers, if there are any.
