@@ -1,21 +1,28 @@
-"""The API reference, from http/openapi.yaml: an overview, and a page for each tag.
+"""The API reference, from http/openapi.yaml and the recorded examples.
 
-The pages are Markdown, so that the site's search finds every route and field.
+It has an overview, and a page for each tag. The pages are Markdown, so that the site's search finds
+every route and field.
 """
 
 import json
 import re
-import shlex
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Any
+
+from example_sections import Examples
 
 Node = dict[str, Any]
 Row = tuple[str, str]
 
 METHODS = ("get", "head", "post", "put", "patch", "delete", "options", "trace")
 SHARED = "Shared"
+INTRODUCTION = (
+    "Look up here how to issue, check, limit and revoke keys over HTTP. The reference is generated "
+    "from [openapi.yaml](../../http/openapi.yaml), and its responses come from a real server."
+)
+CONVENTIONS = "explain paging, errors, idempotency and revisions."
 FACTS = {
     "enum": "Values",
     "const": "Always",
@@ -32,18 +39,24 @@ FACTS = {
 }
 
 
-def api_pages(api: Node) -> dict[str, str]:
+def api_pages(api: Node, recording: Node) -> dict[str, str]:
     """Ends the build if a description is on no page, as a new kind of schema could cause."""
-    reference = Reference(api)
+    reference = Reference(api, Examples(recording))
     pages = {"api.md": reference.overview()}
-    for tag in api["tags"]:
+    for tag in reference.tags:
         pages[f"api/{tag['name'].lower()}.md"] = reference.subject(tag)
     pages["api/shared.md"] = reference.shared()
     shown = letters("".join(pages.values()))
     for text in set(texts_named("description", api | {"servers": []})):
-        if letters(text) not in shown:
+        if any(letters(part) not in shown for part in lead_and_details(text)):
             sys.exit(f"tools/site: the API reference lacks this description: {text}")
     return pages
+
+
+def lead_and_details(description: str) -> tuple[str, str]:
+    """The first paragraph, with the list that it may introduce, comes before the example."""
+    lead, *rest = re.split(r"(?<!:)\n\n(?!- )", description, maxsplit=1)
+    return lead, "".join(rest)
 
 
 def letters(text: str) -> str:
@@ -83,18 +96,13 @@ def parts_of(schema: Node) -> list[Node]:
     return [part for key in ("allOf", "oneOf", "anyOf") for part in schema.get(key, [])]
 
 
-def examples_of(content: Node) -> list[Node]:
-    single = [{"value": content["example"]}] if "example" in content else []
-    return [*single, *content.get("examples", {}).values()]
-
-
 def anchor(ref: str) -> str:
     return ref.removeprefix("#/components/").replace("/", "-")
 
 
 class Reference:
-    def __init__(self, api: Node) -> None:
-        self.api = api
+    def __init__(self, api: Node, examples: Examples) -> None:
+        self.api, self.examples = api, examples
         self.uses = Counter(texts_named("$ref", api))
         self.inlined: set[str] = set()
         self.operations: dict[str, list[Node]] = {tag["name"]: [] for tag in api["tags"]}
@@ -103,7 +111,6 @@ class Reference:
             for method in (key for key in item if key in METHODS):
                 operation = item[method] | {
                     "route": f"{method.upper()} {path}" if path in api["paths"] else path,
-                    "has_curl": path in api["paths"] and "security" not in item[method],
                     "parameters": item.get("parameters", []) + item[method].get("parameters", []),
                     "introduction": item.get("description", ""),
                 }
@@ -111,6 +118,10 @@ class Reference:
                 self.operations[tag].append(operation)
                 for ref in self.reachable(operation, set()):
                     users.setdefault(ref, Counter())[tag] += 1
+        # Everyday operations come first, and so do their pages. The rest keep their order.
+        for operations in self.operations.values():
+            operations.sort(key=self.rank)
+        self.tags = sorted(api["tags"], key=lambda tag: self.rank(self.operations[tag["name"]][0]))
         # A schema is on the page that uses it most, unless most pages use it.
         self.homes = {
             ref: tags.most_common(1)[0][0]
@@ -118,29 +129,40 @@ class Reference:
             if "/schemas/" in ref and len(tags) <= len(self.operations) / 2
         }
 
+    def rank(self, operation: Node) -> int:
+        return self.examples.rank(operation["operationId"])
+
     def overview(self) -> str:
         subjects = (
             (f"[{tag['name']}](api/{tag['name'].lower()}.md)", tag["description"])
-            for tag in self.api["tags"]
+            for tag in self.tags
         )
-        schemes = self.api["components"].get("securitySchemes", {})
+        everyday = (
+            (f"[`{op['route']}`](api/{tag['name'].lower()}.md#{op['operationId']})", op["summary"])
+            for tag in self.tags
+            for op in self.operations[tag["name"]]
+            if op["operationId"] in self.examples.everyday
+        )
+        schemes = (
+            (f"`{name}`" + (f" (`{one['name']}`)" if "name" in one else ""), one["description"])
+            for name, one in self.api["components"].get("securitySchemes", {}).items()
+        )
         return paragraphs(
             "# HTTP API",
-            "This reference is generated from [openapi.yaml](../../http/openapi.yaml).",
+            INTRODUCTION,
+            "## Everyday requests",
+            "Most applications need only these. Each is shown with `curl` and with the "
+            "[client libraries](../build/clients.md) for Python, TypeScript and Go.",
+            table("Request", everyday),
+            "## All subjects",
             table("Subject", subjects),
+            "## Run the examples",
+            self.examples.instructions(),
             "## Conventions",
+            f"[The conventions](conventions.md) {CONVENTIONS}",
             self.api["info"]["description"],
             "## Credentials",
-            table(
-                "Scheme",
-                (
-                    (
-                        f"`{name}`" + (f" (`{one['name']}`)" if "name" in one else ""),
-                        one["description"],
-                    )
-                    for name, one in schemes.items()
-                ),
-            ),
+            table("Scheme", schemes),
         )
 
     def subject(self, tag: Node) -> str:
@@ -149,7 +171,8 @@ class Reference:
         return paragraphs(
             f"# {tag['name']} API",
             tag["description"],
-            "The [conventions](../api.md#conventions) apply to all requests.",
+            "The overview says how to [run the examples](../api.md#run-the-examples), and "
+            f"[the conventions](../conventions.md) {CONVENTIONS}",
             table("Request", routes),
             *map(self.operation, operations),
             self.components("schemas", tag["name"]),
@@ -169,17 +192,18 @@ class Reference:
         return paragraphs(f"## {kind.title()}", *sections) if sections else ""
 
     def operation(self, operation: Node) -> str:
+        lead, details = lead_and_details(operation.get("description", ""))
         texts = [
             f"## {operation['summary']} {{#{operation['operationId']}}}",
             f"```text\n{operation['route']}\n```",
+            lead,
+            self.examples.section(operation["operationId"]),
             operation["introduction"],
-            operation.get("description", ""),
+            details,
         ]
         if "security" in operation:
             ways = (" with ".join(way) or "none" for way in operation["security"] or [{}])
             texts.append(f"[Credentials](../api.md#credentials): {' or '.join(ways)}.")
-        if operation["has_curl"]:
-            texts.append(f"```sh\n{self.curl(operation)}\n```")
         texts.append(table("Parameter", map(self.parameter, operation["parameters"])))
         if "requestBody" in operation:
             body = self.resolved(operation["requestBody"])
@@ -192,23 +216,6 @@ class Reference:
             else:
                 texts.append(f"**Response {status}.** {self.message(self.resolved(response))}")
         return paragraphs(*texts, f"**Other responses:** {', '.join(others)}." if others else "")
-
-    def curl(self, operation: Node) -> str:
-        """A request with an admin key. Each required parameter is a variable of the shell."""
-        method, path = operation["route"].split()
-        parameters = map(self.resolved, operation["parameters"])
-        asked = [one["name"] for one in parameters if one["in"] == "query" and one.get("required")]
-        query = "&".join(f"{name}={{{name}}}" for name in asked)
-        address = f"$KEYLEDGER_URL{path}?{query}".removesuffix("?").replace("{", "${")
-        option = {"GET": "", "HEAD": "--head "}.get(method, f"-X {method} ")
-        lines = [f'curl {option}"{address}"', '-H "Authorization: Bearer $KEYLEDGER_TOKEN"']
-        body = self.resolved(operation.get("requestBody", {}))
-        if content := body.get("content", {}).get("application/json"):
-            examples = examples_of(content)
-            data = json.dumps(examples[0]["value"], default=str) if examples else "@body.json"
-            if examples or body.get("required"):
-                lines.append(f"--json {shlex.quote(data)}")
-        return " \\\n  ".join(lines)
 
     def parameter(self, node: Node) -> Row:
         node = self.resolved(node)
@@ -225,7 +232,8 @@ class Reference:
                 self.inlined.add(schema["$ref"])
                 schema = self.resolved(schema)
             texts.append(f"`{media_type}`: {self.schema(schema)}")
-            for example in examples_of(content):
+            # A single `example` would only repeat the recorded one. Named ones show other cases.
+            for example in content.get("examples", {}).values():
                 value, language = example["value"], "text"
                 if not isinstance(value, str):
                     value = json.dumps(value, indent=2, default=str, ensure_ascii=False)

@@ -1,5 +1,9 @@
-"""Builds the site with MkDocs, for tools/site: build_site.py ROOT PROGRAM OUTPUT."""
+"""Builds the site with MkDocs, for tools/site: build_site.py ROOT PROGRAM OUTPUT RECORDING.
 
+RECORDING is the file that record_examples.py has written.
+"""
+
+import json
 import logging
 import os
 import re
@@ -26,10 +30,11 @@ REDIRECT = """<!doctype html>
 """
 
 
-def main(root: Path, program: Path, output: Path) -> None:
+def main(root: Path, program: Path, output: Path, recording: Path) -> None:
     logging.basicConfig(format="tools/site: %(message)s")
     description = yaml.load((root / "http/openapi.yaml").read_text(), yaml.CSafeLoader)
-    references = api_pages(description) | command_pages(program) | settings_page(program)
+    references = api_pages(description, json.loads(recording.read_text()))
+    references |= command_pages(program) | settings_page(program)
     generated = {f"docs/reference/{name}": text for name, text in references.items()}
     addresses = page_addresses(root)
     with tempfile.TemporaryDirectory() as folder:

@@ -1,0 +1,1 @@
+"""Runs requests against a temporary server, and keeps them and their responses for the site."""
