@@ -19,7 +19,7 @@ Row = tuple[str, str]
 METHODS = ("get", "head", "post", "put", "patch", "delete", "options", "trace")
 SHARED = "Shared"
 INTRODUCTION = (
-    "Look up here how to issue, check, limit and revoke keys over HTTP. The reference is generated "
+    "This reference shows how to issue, check, limit and revoke keys over HTTP. It is generated "
     "from [openapi.yaml](../../http/openapi.yaml), and its responses come from a real server."
 )
 CONVENTIONS = "explain paging, errors, idempotency and revisions."
@@ -137,11 +137,11 @@ class Reference:
             (f"[{tag['name']}](api/{tag['name'].lower()}.md)", tag["description"])
             for tag in self.tags
         )
+        by_id = {op["operationId"]: op for ops in self.operations.values() for op in ops}
+        addresses = {name: f"api/{op['tags'][0].lower()}.md#{name}" for name, op in by_id.items()}
         everyday = (
-            (f"[`{op['route']}`](api/{tag['name'].lower()}.md#{op['operationId']})", op["summary"])
-            for tag in self.tags
-            for op in self.operations[tag["name"]]
-            if op["operationId"] in self.examples.everyday
+            (f"[`{by_id[name]['route']}`]({addresses[name]})", by_id[name]["summary"])
+            for name in self.examples.everyday
         )
         schemes = (
             (f"`{name}`" + (f" (`{one['name']}`)" if "name" in one else ""), one["description"])
@@ -157,7 +157,7 @@ class Reference:
             "## All subjects",
             table("Subject", subjects),
             "## Run the examples",
-            self.examples.instructions(),
+            self.examples.instructions(addresses),
             "## Conventions",
             f"[The conventions](conventions.md) {CONVENTIONS}",
             self.api["info"]["description"],

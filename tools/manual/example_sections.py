@@ -15,9 +15,8 @@ second terminal, and set up your client:
 {setup}
 
 The examples follow Acme, which sells an API for sales leads, and its customer Globex. To try them,
-first create the workspace `acme`, the plan `pro` and the customer `globex` with the examples of
-those requests. Replace IDs and tokens with those that your own server returns. In the libraries'
-examples, they are in variables such as `token`.
+first create {first_steps}. Replace IDs and tokens with those that your own server
+returns. The libraries' examples expect such values in variables, for example `token`.
 
 When this site was built, each example was run against a temporary ledger exactly as it is shown.
 That ledger has been deleted, so the tokens on these pages are worthless. Addresses on `127.0.0.1`
@@ -26,6 +25,12 @@ belong to local stand-ins for a webhook's receiver, an identity provider or anot
 Responses leave out routine headers, such as `Date`, `X-Request-Id` and `X-Ledger-Seq`. Their JSON
 is indented for reading, and `…` marks each place where a long response is cut.
 """
+FIRST_STEPS = {
+    "createWorkspace": "the workspace `acme`",
+    "createPlan": "its plan `pro`",
+    "setCustomer": "the customer `globex`",
+}
+NOTICE = "**Example notice** · The signature covers the body as it was sent, without indentation."
 CURL_SETUP = "curl --version  # must be 7.82 or later, which has --json"
 
 
@@ -64,8 +69,13 @@ class Examples:
         """The place among the everyday operations. All others share the last place."""
         return self.everyday.index(operation) if operation in self.snippets else len(self.everyday)
 
-    def instructions(self) -> str:
-        return INSTRUCTIONS.format(setup=tabs({"curl": CURL_SETUP} | self.setup))
+    def instructions(self, addresses: dict[str, str]) -> str:
+        """`addresses` has the link to each operation."""
+        steps = (
+            f"[{text}]({addresses[op]})" for op, text in FIRST_STEPS.items() if op in addresses
+        )
+        setup = tabs({"curl": CURL_SETUP} | self.setup)
+        return INSTRUCTIONS.format(setup=setup, first_steps=", then ".join(steps))
 
     def section(self, operation: str) -> str:
         """Ends the build unless the operation has either examples or a reason."""
@@ -79,7 +89,7 @@ class Examples:
         texts = []
         for number, example in enumerate(self.examples[operation]):
             if "command" not in example:
-                texts += ["**Example notice**, as a webhook received it", *message(example)]
+                texts += [NOTICE, *message(example)]
                 continue
             snippets = {} if number else self.snippets.get(operation, {})
             title = f" · {example['title']}" if example["title"] else ""

@@ -49,11 +49,7 @@ def record(api: Recorder) -> None:
     key, token = create_and_check(api)
     bill(api, key)
     manage_key(api, key)
-    api.show(
-        "verify",
-        title="Denied: the key is revoked",
-        body={"token": token} | CHECK,
-    )
+    api.show("verify", title="Denied: the key is revoked", body={"token": token} | CHECK)
     manage_customers(api)
 
 
@@ -80,7 +76,6 @@ def create_and_check(api: Recorder) -> tuple[str, str]:
     api.show(
         "verify",
         title="Denied: the key lacks a scope",
-        note="A denial has the status 200 too, so always test `valid`.",
         body=check | {"scopes": ["leads:write"]},
     )
     verdict = api.call("verify", headers={"X-Keyledger-Receipt": "true"}, body=check)

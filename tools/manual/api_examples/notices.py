@@ -1,10 +1,13 @@
 """Webhooks, and the notices that the other examples cause."""
 
+import secrets
+
 from recording.operations import Node
 from recording.recorder import Recorder
 from recording.stand_ins import Receiver
 
-from api_examples.everyday import new_key
+from api_examples.everyday import CHECK, READ, new_key
+from api_examples.keys import digest_of
 from api_examples.unrecorded import REASONS
 
 
@@ -31,6 +34,10 @@ class Notices:
         key, _ = new_key(api, "Trial", expiresAt="5d", quota={"limit": 1000, "window": "never"})
         api.call("chargeKey", id=key, body={"cost": 800})
         api.call("openReview", body={"name": "All keys", "workspace": "acme", "dueAt": "2s"})
+        token = secrets.token_hex(20)
+        expired = {"digest": digest_of(token), "name": "Old CRM", "expiresAt": "-2d"} | READ
+        api.call("importKeys", body={"items": [expired]})
+        api.call("verify", body={"token": token} | CHECK)
         api.call("testWebhook", id=self.collector)
 
     def webhooks(self) -> None:

@@ -13,6 +13,5 @@ REASONS = {
     "listEdgeBalances": SIGNED_BY_EDGE,
     "commitEdgeCheck": SIGNED_BY_EDGE,
     "rehashEdgeTokens": SIGNED_BY_EDGE,
-    "onKeyUsedAfterEnd": "This notice needs a token that ended more than a minute ago.",
     "onKeyUnused": "This notice needs a key that has been unused for days.",
 }

@@ -23,6 +23,7 @@ ROUTINE_HEADERS = {
     "vary",
     "x-accel-buffering",
     "x-content-type-options",
+    "x-keyledger-batch",
     "x-ledger-seq",
     "x-request-id",
 }

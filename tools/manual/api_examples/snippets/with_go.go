@@ -3,6 +3,7 @@ package main
 
 // Setup begins.
 
+// Keep only the imports that you use.
 import (
 	"context"
 	"fmt"
