@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <queue>
+#include <utility>
 #include <vector>
 
 namespace keyledger { inline namespace projections {
@@ -69,7 +70,12 @@ private:
         SeqRange rest;
         std::optional<std::uint32_t> unopened_place{};  // its memberships aren't known yet
         std::vector<std::uint64_t> read_ahead{};        // ascending; the last is `rest.until` - 1
-        bool operator<(const Source& other) const { return rest.until < other.rest.until; }
+
+        // Keys share events, so all that may have rows in one are opened before it is read.
+        bool operator<(const Source& other) const {
+            return std::pair(rest.until, read_ahead.empty()) <
+                   std::pair(other.rest.until, other.read_ahead.empty());
+        }
     };
 
     bool prepare();
