@@ -3428,12 +3428,12 @@ paths:
       summary: List the recent checks of a key
       description: |
         Scopes `events:read` and `keys:read`. Lists the key's checks, charges and refunds, newest first. With the ID
-        of an account or customer, it lists what listCustomerChecks does.
+        of an account or customer, it lists those of all their keys.
 
-        A check appears once it is recorded, normally within `usage.flush_interval`. Pages follow the order of
-        recording, and each is sorted by `time`, so checks that an edge has reported late are on an earlier page than
-        their time suggests. A page can be short or empty and still have a `nextCursor`. `detailsFrom` and `gaps`
-        say where checks are missing.
+        The first page includes the checks that this node has just answered. Those of other nodes and edges appear
+        once they are recorded. Pages follow the order of recording, and each is sorted by `time`, so checks that an
+        edge has reported late are on an earlier page than their time suggests. A page can be short or empty and still
+        have a `nextCursor`. `detailsFrom` and `gaps` say where checks are missing.
       parameters:
         - $ref: '#/components/parameters/limitParam'
         - $ref: '#/components/parameters/cursorParam'
@@ -3782,8 +3782,8 @@ paths:
       operationId: listCustomerStatements
       summary: Get a customer's statements
       description: |
-        Scope `keys:read`. Returns all of the customer's statements, newest first and without pages. With `period`, it
-        returns only that one.
+        Scope `keys:read`. Returns all of the customer's statements, newest first and without pages. With `period` it
+        returns only that one, and with `endedAfter` the final ones since then.
       parameters:
         - name: period
           in: query
@@ -3793,6 +3793,13 @@ paths:
           schema:
             type: string
             examples: [last, current, '2026-11-01']
+        - name: endedAfter
+          in: query
+          description: |
+            Instead of `period`: all final statements that ended after this time, oldest first. Pass the answer's
+            `endedUntil` next time to get each statement exactly once.
+          schema:
+            $ref: '#/components/schemas/TimeParameter'
       responses:
         '200':
           description: The statements, one on each line. After a failure, the connection closes before the body ends.

@@ -133,6 +133,7 @@ export type CustomerQuotaPatch = {
 };
 export type CustomerStatementQuery = {
 	period?: string;
+	endedAfter?: TimeParameter;
 };
 export type CustomerStatus = "active" | "suspended" | "expired" | "closed";
 export type DenialCode = "malformed" | "unknown" | "revoked" | "suspended" | "pending" | "expired" | "wrong_workspace" | "wrong_environment" | "ip_not_allowed" | "origin_not_allowed" | "wrong_resource" | "insufficient_scope" | "rate_limited" | "quota_exceeded" | "missing";

@@ -135,6 +135,7 @@ export type CustomerQuotaPatch = {
 };
 export type CustomerStatementQuery = {
   period?: string;
+  endedAfter?: TimeParameter;
 };
 export type CustomerStatus = "active" | "suspended" | "expired" | "closed";
 export type DenialCode = "malformed" | "unknown" | "revoked" | "suspended" | "pending" | "expired"
