@@ -7,13 +7,13 @@ import re
 # about the project come last. A page with the weight 0 is not searched.
 WEIGHTS = (
     (r"docs/reference/api/shared", 0.4),
-    (r"docs/reference/api/", 0.8),
+    (r"docs/reference/api/|tools/clients/", 0.8),
     (r"docs/reference/(commands|settings)", 0.6),
     (r"docs/reference/errors", 1.6),  # It has each code only once, in a table.
     (r"docs/operate/older-ledgers", 0.4),
     (r"docs/contributing/|CHANGELOG|tools/bench/RESULTS", 0.15),
     (r"docs/README|tools/gateways/.*/", 0),
-    (r"docs/|README|SECURITY|tools/(clients|gateways)/", 1),
+    (r"docs/|README|SECURITY|tools/gateways/", 1),
     (r"", 0),
 )
 # What readers call a page's subject, where its title and headings use other words.
@@ -33,6 +33,7 @@ KEYWORDS = {
     "docs/build/web-pages.md": ["CORS", "publishable key"],
     "docs/build/derived-tokens.md": ["JWT", "OAuth", "short-lived token"],
     "docs/build/migrating.md": ["import keys", "migration"],
+    "docs/build/from-kong.md": ["Kong"],
     "docs/administer/console.md": ["dashboard", "UI"],
     "docs/administer/command-line.md": ["CLI"],
     "docs/administer/apply.md": ["GitOps", "infrastructure as code"],
