@@ -22,9 +22,11 @@ else()
     set(esbuild ${CMAKE_COMMAND} -E env NODE_PATH=${KEYLEDGER_NODE_PATH} ${ESBUILD}
         --minify --charset=utf8 --target=es2022 --log-level=warning)
     set(web ${CMAKE_CURRENT_SOURCE_DIR}/web)
+    include(react_modules.cmake)
+    copy_react_as_modules(${KEYLEDGER_NODE_PATH} ${CMAKE_CURRENT_BINARY_DIR}/react react_aliases)
     set(make_bundle ${esbuild} --bundle "--define:process.env.NODE_ENV=\"production\""
         --tsconfig=${web}/tsconfig.build.json --inject:${web}/jsx.ts
-        --outdir=${bundle} --alias:recipes=${recipes_folder} ${text_loaders})
+        --outdir=${bundle} --alias:recipes=${recipes_folder} ${text_loaders} ${react_aliases})
 
     set(shortened -DNODE_PATH=${KEYLEDGER_NODE_PATH} -DWEB=${web}
         -P ${CMAKE_CURRENT_SOURCE_DIR}/bundle_console.cmake)
@@ -47,8 +49,8 @@ else()
             ${${page}_commands}
             COMMAND pack_console ${page}_document ${source}
                     ${web}/${page}.html ${bundle}/${page}.css ${${page}_scripts}
-            DEPENDS pack_console bundle_console.cmake link_console.cmake web/${page}.html
-                    ${web_sources}
+            DEPENDS pack_console bundle_console.cmake link_console.cmake react_modules.cmake
+                    web/${page}.html ${web_sources}
             VERBATIM)
         set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
         target_sources(http_console PRIVATE ${source})

@@ -49,14 +49,15 @@ if(SHORT_NAMES)
     list(APPEND BUNDLE --mangle-cache=${SHORT_NAMES})
 endif()
 
-# Private fields of react-dom, which no API or browser has.
+# Private fields of react-dom, which no API or browser has. Don't list an export of a module:
+# esbuild would rename its uses through `import * as`, but not the export.
 list(APPEND names "memoized(State|Props)" stateNode updateQueue "pending(Props|Context)"
     "[a-z]+Lanes?" containerInfo subtreeFlags cachePool pooledCache "base(State|Queue)"
     "(first|last)BaseUpdate" blockedOn lastEffect "callback(Node|Priority)" finishedWork
-    "lanes?" elementType deletions "(d|isD)ehydrated" interleaved "unstable_[A-Za-z]+"
+    "lanes?" elementType deletions "(d|isD)ehydrated" interleaved
     "_(wrapperState|status|currentValue2?|context|payload|init|result|owner|internalRoot)"
     "_(valueTracker|reactInternals|reactRootContainer|reactName)" "__reactInternal[A-Za-z]+"
-    "React(Debug)?Current[A-Za-z]+" "__SECRET_INTERNALS[A-Z_]+" "(UNSAFE_)?componentWill[A-Za-z]+"
+    "React(Debug)?Current[A-Za-z]+" "(UNSAFE_)?componentWill[A-Za-z]+"
     getSnapshotBeforeUpdate identifierPrefix onRecoverableError sortIndex firstContext timeoutHandle
     entanglements "(event|expiration)Times" mutableSourceEagerHydrationData "(e|hasE)agerState"
     pingCache "lastRendered(Reducer|State)" renderingStartTime tailMode eventSystemFlags
@@ -64,6 +65,8 @@ list(APPEND names "memoized(State|Props)" stateNode updateQueue "pending(Props|C
     enqueueReplaceState focusedElem selectionRange initialChecked isBackwards targetContainers
     "pending(Children|SuspenseBoundaries)" treeContext wasMultiple "(mutableRead|pooledCache)Lanes"
     "_(defaultValue|globalName|getVersion|reactRetry|stringRef|targetInst)" hydratedSources
-    _workInProgressVersionPrimary "getCache(ForType|Signal)" useCacheRefresh transitionCallbacks)
+    _workInProgressVersionPrimary "getCache(ForType|Signal)" useCacheRefresh transitionCallbacks
+    child sibling alternate eventTime readContext useMutableSource "enqueue(ForceUpdate|SetState)"
+    _source _threadCount priorityLevel stopTracking refCount memoizedValue)
 list(JOIN names "|" pattern)
 execute_process(COMMAND ${BUNDLE} "--mangle-props=^(${pattern})$" COMMAND_ERROR_IS_FATAL ANY)

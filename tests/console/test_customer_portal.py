@@ -232,7 +232,7 @@ class Refusals(PortalCase):
         page = self.open(locale="en")
         page.get_by_role("button", name="Rotate Unpaid").click()
         page.get_by_role("button", name="Rotate key").click()
-        expect(page.get_by_text("its access is not active. Contact Hostreach")).to_be_visible()
+        expect(page.get_by_text("key’s access is not active. Contact Hostreach")).to_be_visible()
         page = self.open(locale="en")
         # The server answers so for a key that has expired since the page listed it.
         refusal = {"status": 403, "json": {"rule": "owner_suspended"}}

@@ -1,10 +1,8 @@
 // Fills in the example program of each client library.
 
-import goExample from 'recipes/clients/go/example/main.go';
-import pythonExample from 'recipes/clients/python/example.py';
-import nodeExample from 'recipes/clients/typescript/example.mjs';
 import { edit } from './edit';
 import { hostOf, portOf, type Recipe } from './recipe';
+import * as originals from './originals';
 
 function library(name: string, file: string, source: string, install: string, run: string): Recipe {
   return {
@@ -27,7 +25,7 @@ function library(name: string, file: string, source: string, install: string, ru
 export const typescript = library(
   'TypeScript',
   'example.mjs',
-  nodeExample,
+  originals.nodeExample,
   'npm install --install-links "$REPO/tools/clients/typescript"',
   'node',
 );
@@ -35,7 +33,7 @@ export const typescript = library(
 export const python = library(
   'Python',
   'example.py',
-  pythonExample,
+  originals.pythonExample,
   'python3 -m venv .venv && . .venv/bin/activate\n' +
     'pip install "git+file://$REPO#subdirectory=tools/clients/python"',
   'python3',
@@ -44,7 +42,7 @@ export const python = library(
 export const go = library(
   'Go',
   'main.go',
-  goExample,
+  originals.goExample,
   'go mod init example\n' +
     'go mod edit -replace "keyledger.example/keyledger=$REPO/tools/clients/go"\n' +
     'go mod tidy',

@@ -1,17 +1,11 @@
 // Fills in the recipes that have a block of YAML for each route.
 
-import apisixMain from 'recipes/gateways/apisix/apisix.yaml';
-import envoyGatewayMain from 'recipes/gateways/envoy-gateway/gateway.yaml';
-import envoyGatewayRoutes from 'recipes/gateways/envoy-gateway/routes.yaml';
-import envoyMain from 'recipes/gateways/envoy/envoy.yaml';
-import istioMain from 'recipes/gateways/istio/gateway.yaml';
-import istioValues from 'recipes/gateways/istio/istiod-values.yaml';
-import istioRoutes from 'recipes/gateways/istio/routes.yaml';
 import { pathsOf, patternOf, prefixOf, type ApiRoute } from './api_routes';
 import { after, between, each, edit, type Edit } from './edit';
 import { errorBody, errorType } from './own_errors';
 import { fill, hostOf, isNumeric, nameOf, portOf, routeName, workspacePath } from './recipe';
 import type { Recipe, Setup } from './recipe';
+import * as originals from './originals';
 
 const globs = (path: string): string => `${path}, ${prefixOf(path)}/*`;
 const question = (setup: Setup, route: ApiRoute): Edit => [
@@ -62,7 +56,7 @@ export const envoy: Recipe = {
       /^( +)# - \{ key: x-keyledger-key-header/,
       (line, indent) => `${indent}- { key: x-keyledger-caller, value: "${setup.token}" }\n${line}`,
     ];
-    const filled = fill(setup, envoyMain, [
+    const filled = fill(setup, originals.envoyMain, [
       blocks(setup, [/^ +- name: \w+_(?:read|write)/, /^ +- name: envoy/], (route, isFirst) => [
         question(setup, route),
         ...(isFirst && setup.token ? [caller] : []),
@@ -105,7 +99,7 @@ export const apisix: Recipe = {
       after('name, nil) end\n              end\n', setCaller(`"${setup.token}"`)),
       after('"X-Api-Key", nil)\n', setCaller('nil')),
     ];
-    const filled = fill(setup, apisixMain, [
+    const filled = fill(setup, originals.apisixMain, [
       blocks(setup, [/^ {2}- id: /, /^ {2}# A CORS/], (route, isFirst) => [
         question(setup, route),
         ...lists(route),
@@ -131,7 +125,7 @@ export const envoyGateway: Recipe = {
     const [first, ...others] = pathsOf(setup.routes);
     const further = each(others, (path) => match('OPTIONS', path, ', headers: *preflight'));
     return {
-      'routes.yaml': fill(setup, envoyGatewayRoutes, [
+      'routes.yaml': fill(setup, originals.envoyGatewayRoutes, [
         blocks(setup, [/^.*\n +kind: HTTPRoute\n/, /^ +# The gateway answers/], (route) => [
           question(setup, route),
           [/(^ +- \{method.*\n)+/, each(route.methods, (method) => match(method, route.path))],
@@ -139,7 +133,7 @@ export const envoyGateway: Recipe = {
         ['value: /leads}\n', `value: ${first}}\n`],
         [/^ +- \{method: OPTIONS.*\n/, further],
       ]),
-      'gateway.yaml': fill(setup, envoyGatewayMain),
+      'gateway.yaml': fill(setup, originals.envoyGatewayMain),
     };
   },
 };
@@ -157,15 +151,15 @@ export const istio: Recipe = {
       `            - {uri: {regex: "${patternOf(path)}(/.*)?"}, ` +
       `method: {regex: "${methods.join('|')}"}}\n`;
     return {
-      'routes.yaml': fill(setup, istioRoutes, [
+      'routes.yaml': fill(setup, originals.istioRoutes, [
         blocks(setup, [/^ +- apiVersion: security/, /^ +# Without this/], lists),
         preflights(setup, between('            - uri: {regex', '          directResponse')),
         [/(^ +- \{uri: .*\n)+/, each(setup.routes, match)],
       ]),
-      'istiod-values.yaml': fill(setup, istioValues, [
+      'istiod-values.yaml': fill(setup, originals.istioValues, [
         blocks(setup, [/^ +- name: keyledger-/, /(?![^])/], (route) => [question(setup, route)]),
       ]),
-      'gateway.yaml': fill(setup, istioMain),
+      'gateway.yaml': fill(setup, originals.istioMain),
     };
   },
 };

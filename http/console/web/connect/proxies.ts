@@ -1,20 +1,10 @@
 // Fills in the recipes that list their routes in one table.
 
-import caddyfile from 'recipes/gateways/caddy/Caddyfile';
-import haproxyMain from 'recipes/gateways/haproxy/haproxy.cfg';
-import haproxyScript from 'recipes/gateways/haproxy/keyledger.lua';
-import nginxServer from 'recipes/gateways/nginx/conf.d/hostreach.conf';
-import nginxUpstreams from 'recipes/gateways/nginx/conf.d/keyledger.conf';
-import nginxMain from 'recipes/gateways/nginx/nginx.conf';
-import nginxCheck from 'recipes/gateways/nginx/snippets/keyledger-check.conf';
-import nginxLocations from 'recipes/gateways/nginx/snippets/keyledger-locations.conf';
-import nginxPath from 'recipes/gateways/nginx/snippets/keyledger-path.conf';
-import traefikRoutes from 'recipes/gateways/traefik/dynamic.yaml';
-import traefikMain from 'recipes/gateways/traefik/traefik.yaml';
 import { pathsOf, patternOf, type ApiRoute } from './api_routes';
 import { after, between, each, type Edit } from './edit';
 import { fill, hostOf, nameOf, portOf, routeName, workspacePath } from './recipe';
 import type { Recipe, Setup } from './recipe';
+import * as originals from './originals';
 
 const anyPath = ({ routes }: Setup): string => `(${pathsOf(routes).map(patternOf).join('|')})`;
 
@@ -34,19 +24,19 @@ export const nginx: Recipe = {
     const rows = each(setup.routes, row) + each(pathsOf(setup.routes), preflight);
     const caller = `    proxy_set_header X-Keyledger-Caller "${setup.token}";\n`;
     return {
-      [`conf.d/${nameOf(setup)}.conf`]: fill(setup, nginxServer, [
+      [`conf.d/${nameOf(setup)}.conf`]: fill(setup, originals.nginxServer, [
         [between('    "~^preflight', '}\n\n'), rows],
         ['"extractions:write"', `# "${setup.routes[0].scope}"`],
         ['workspace hostreach', `workspace ${setup.slug}`],
         requireEnvironment(setup),
       ]),
-      'conf.d/keyledger.conf': fill(setup, nginxUpstreams),
-      'snippets/keyledger-locations.conf': fill(setup, nginxLocations, [], [
+      'conf.d/keyledger.conf': fill(setup, originals.nginxUpstreams),
+      'snippets/keyledger-locations.conf': fill(setup, originals.nginxPlaces, [], [
         after('$http_x_api_key;\n', caller),
       ]),
-      'snippets/keyledger-check.conf': nginxCheck,
-      'snippets/keyledger-path.conf': fill(setup, nginxPath),
-      'nginx.conf': fill(setup, nginxMain, [[/-p \S+ -c/, '-p "$PWD" -c']]),
+      'snippets/keyledger-check.conf': originals.nginxCheck,
+      'snippets/keyledger-path.conf': fill(setup, originals.nginxPath),
+      'nginx.conf': fill(setup, originals.nginxMain, [[/-p \S+ -c/, '-p "$PWD" -c']]),
     };
   },
 };
@@ -65,7 +55,7 @@ export const caddy: Recipe = {
       `\t\t\timport keyledger ${workspacePath(setup)} ${route.scope}\n\t\t}\n`;
     const filled = fill(
       setup,
-      caddyfile,
+      originals.caddyfile,
       [
         [/\nhttp:\S+:8082 [^]*/, ''],
         ['127.0.0.1:8081 {', `:${portOf(listen)} {\n\tbind ${hostOf(listen)}`],
@@ -96,7 +86,7 @@ export const haproxy: Recipe = {
     return {
       'haproxy.cfg': fill(
         setup,
-        haproxyMain,
+        originals.haproxyMain,
         [
           [between('frontend horneross', 'defaults\n'), ''],
           [between('    acl reads', '    http-request deny'), each(routes, check) + preflights],
@@ -105,7 +95,7 @@ export const haproxy: Recipe = {
         ],
         [after('retries 0\n', `    http-request set-header X-Keyledger-Caller ${token}\n`)],
       ),
-      'keyledger.lua': fill(setup, haproxyScript, [socket]),
+      'keyledger.lua': fill(setup, originals.haproxyScript, [socket]),
     };
   },
 };
@@ -127,7 +117,7 @@ export const traefik: Recipe = {
     return {
       'dynamic.yaml': fill(
         setup,
-        traefikRoutes,
+        originals.traefikRoutes,
         [
           [between('#\n# The question of', '\n# The headers'), ''],
           [between('{{ $read :=', '# Routes that cost'), table],
@@ -141,7 +131,7 @@ export const traefik: Recipe = {
           ['X-Keyledger-Caller: ""', `X-Keyledger-Caller: "${setup.token}"`],
         ],
       ),
-      'traefik.yaml': fill(setup, traefikMain, [
+      'traefik.yaml': fill(setup, originals.traefikMain, [
         [between('  horneross:', '\nproviders'), ''],
         ['127.0.0.1:8081', `"${setup.listen}"`],
       ]),

@@ -3464,7 +3464,7 @@ export const text = {
       `Check the keys of ${name} in your gateway or application.`,
       `Compruebe las claves de ${name} en su gateway o aplicación.`,
     ),
-  connectOffer: t('Stored. Connect my API', 'Guardada. Conectar mi API'),
+  connectOffer: t('Stored. Connect my API', 'Guardado. Conectar mi API'),
   connectGateways: t('Gateway', 'Gateway'),
   connectLibraries: t('Library', 'Biblioteca'),
   connectDone: t('done', 'hecho'),
