@@ -39,24 +39,12 @@ constexpr Column shown_check_columns[] = {
 
 // A spreadsheet has room for all that is recorded.
 constexpr Column exported_check_columns[] = {
-    {"TIME", "time"},
-    {"FIRST", "firstAt"},
-    {"KIND", "kind"},
-    {"KEY", "keyId"},
-    {"NAME", "keyName"},
-    {"OUTCOME", "outcome"},
-    {"CHECKS", "count"},
-    {"COST", "cost"},
-    {"REFUNDED", "refunded"},
-    {"METERS", "meters"},
-    {"SCOPE", "scope"},
-    {"RESOURCE", "resource"},
-    {"ADDRESS", "address"},
-    {"LIMIT", "exceeded"},
-    {"TOKEN VERSION", "secretVersion"},
-    {"DERIVED", "derived"},
-    {"NODE", "node"},
-    {"SEQ", "seq"},
+    {"TIME", "time"},           {"FIRST", "firstAt"},  {"KIND", "kind"},
+    {"KEY", "keyId"},           {"NAME", "keyName"},   {"OUTCOME", "outcome"},
+    {"CHECKS", "count"},        {"COST", "cost"},      {"REFUNDED", "refunded"},
+    {"METERS", "meters"},       {"SCOPE", "scope"},    {"RESOURCE", "resource"},
+    {"ADDRESS", "address"},     {"LIMIT", "exceeded"}, {"TOKEN VERSION", "secretVersion"},
+    {"DERIVED", "derived"},     {"NODE", "node"},      {"SEQ", "seq"},
     {"RECORDED", "recordedAt"},
 };
 
