@@ -65,7 +65,7 @@ storage:
   # The image of the job that grows the claims. With "", you change them yourself.
   resizeImage: registry.k8s.io/kubectl:v1.34.3
 
-# 1 GiB and 300 bytes a key. A limit on processors would slow a node down until the others take it for dead.
+# 1 GiB and 500 bytes a key. A limit on processors would slow a node down until the others take it for dead.
 resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
