@@ -19,7 +19,6 @@ enum class DenialKind : std::uint8_t {
     key_pending,
     key_expired,
     token_expired,
-    account_expired,
     customer_expired,
     key_scope,
     plan_scope,

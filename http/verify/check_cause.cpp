@@ -17,13 +17,13 @@ std::optional<DenialCause> cause_of_status(const Check& check) {
     if (check.derived || !check.account ||
         status_of(check.key->state(), check.now) != KeyStatus::active)
         return {};
-    const KeyState& account = check.account->state;
-    if (check.outcome == Outcome::suspended && account.suspended_at)
+    const AccountStanding standing = check.terms.standing();
+    if (check.outcome == Outcome::suspended && standing.suspended_at)
         return DenialCause{DenialKind::account_suspended};
-    if (check.outcome != Outcome::expired || !check.terms.standing().has_expired(check.now))
-        return {};
-    return DenialCause{account.is_customer() ? DenialKind::customer_expired
-                                             : DenialKind::account_expired};
+    // No other account can expire.
+    if (check.outcome == Outcome::expired && standing.has_expired(check.now))
+        return DenialCause{DenialKind::customer_expired};
+    return {};
 }
 
 bool is_withheld_by_plan(const Check& check, std::string_view scope) {
