@@ -13,6 +13,7 @@
 #include "projections/export/value_json.hpp"
 #include "projections/tables/balance_watch.hpp"
 #include "projections/usage/units_reading.hpp"
+#include "replication/async/poll_until.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -21,6 +22,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <type_traits>
@@ -36,6 +38,7 @@ namespace {
 // Light edges report every second, and the client libraries give up after two.
 constexpr Duration late_checks_wait_max = std::chrono::milliseconds(1500);
 constexpr Duration late_checks_poll = std::chrono::milliseconds(50);
+constexpr Duration recent_terms = std::chrono::seconds(15);
 
 // The recorded usage that a refund needs: one question for each quota that gets units back.
 struct LateChecks {
@@ -121,11 +124,15 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door,
     const std::optional<ShownCheck> check = ticket.units_needed().receipt;
     const Timestamp time = check ? check->time : door.now();
     std::optional<Timestamp> since;
+    const std::function<bool()> is_flushed = door.sequencer().hurry_uses();
+    // A refund without a receipt may well be meant for an earlier plan's units. Unless the change
+    // is recent, it waits for the present plan's only until this node has recorded its checks.
+    bool takes_older_units = false;
     const auto look = [&] {
         if (!since)
             since = late.customer ? start_of_terms(door, *late.customer, time) : Timestamp{};
         is_recorded = std::ranges::all_of(late.questions, [&](UnitsQuestion question) {
-            question.since = std::max(question.since, *since);
+            if (!takes_older_units) question.since = std::max(question.since, *since);
             return find_units(door.history().log(), door.tables(), question) == question.enough;
         });
     };
@@ -134,6 +141,11 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door,
         if (late.questions.empty()) co_return;
         if (late.is_counted) co_await door.history_thread().once(look);
         if (is_recorded) co_return;
+        if (!check && !takes_older_units && since > Timestamp{} && time > *since + recent_terms) {
+            co_await poll_until(is_flushed, late_checks_poll);
+            takes_older_units = is_flushed();
+            continue;
+        }
         pause.expires_after(late_checks_poll);
         co_await pause.async_wait(asio::use_awaitable);
     }
