@@ -7,6 +7,7 @@
 #include "projections/lists/key_filter.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace keyledger { inline namespace projections {
 
@@ -89,6 +90,34 @@ bool HealthReader::has_changed_since_check(const ListedKey& key) const {
     return is_newer(key.state) || (account && is_newer(account->state()));
 }
 
+namespace {
+
+bool was_refunded(const History& history, const KeyId& payer, Timestamp since, Timestamp now) {
+    constexpr std::chrono::minutes minute(1);
+    const auto has_refunds_from = [&](Timestamp start) {
+        return history.usage_of({&payer, 1}, start, now + minute).at(payer).refunded > 0;
+    };
+    const Timestamp start = bucket_start(since, BucketWidth::minute);
+    if (!has_refunds_from(start)) return false;
+    if (has_refunds_from(start + minute)) return true;
+    // Within the minute of `since`, only the events say what came first.
+    constexpr std::size_t events_max = 64;
+    const std::vector<std::uint64_t> seqs = history.newest_key_events(
+        payer, std::numeric_limits<std::uint64_t>::max(), events_max, KeyEvents::with_uses);
+    for (auto seq = seqs.rbegin(); seq != seqs.rend(); ++seq) {
+        const std::optional<PastEvent> past = history.event(*seq);
+        if (!past || past->event.envelope.time < since) return false;
+        const auto* used = std::get_if<KeysUsed>(&past->event.body);
+        const auto is_refund = [&](const UseRow& row) {
+            return row.key == payer && row.refunded > 0;
+        };
+        if (used && std::ranges::any_of(used->rows, is_refund)) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
 // Whether a quota of the payer has begun a new window since then, or may have got units. A denial
 // is recorded a moment after it was given, so a top-up can come later and still have the lower seq.
 bool HealthReader::was_refilled(const KeyState& payer, Timestamp since) const {
@@ -100,11 +129,7 @@ bool HealthReader::was_refilled(const KeyState& payer, Timestamp since) const {
     if (has_new_window) return true;
     const std::optional<PastEvent> change = history_->event(std::max(payer.seq, payer.plan.seq));
     if (change && change->event.envelope.time >= since) return true;
-    if (!has_quota) return false;
-    const auto sums = history_->usage_of({&payer.id, 1}, bucket_start(since, BucketWidth::minute),
-                                         now_ + std::chrono::minutes(1));
-    const auto sum = sums.find(payer.id);
-    return sum != sums.end() && sum->second.refunded > 0;
+    return has_quota && was_refunded(*history_, payer.id, since, now_);
 }
 
 // Units that are left prove nothing by themselves, because the check may have cost more. Nearly
