@@ -64,12 +64,14 @@ HttpAnswer ask_for_workspace(Api& api, const std::string& slug) {
     return api.ask(api.get_call("/v1/workspaces/" + url_encoded(slug)));
 }
 
-// Whoever gives an empty --scopes has asked for none.
-void warn_of_no_scopes(Api& api, const JsonValue& response, std::optional<HttpAnswer> workspace) {
+// Whoever gives an empty --scopes has asked for none. The workspace isn't read just for this
+// warning: a script's key may lack that scope, and would be listed as denied.
+void warn_of_no_scopes(Api& api, const JsonValue& response,
+                       const std::optional<HttpAnswer>& workspace) {
     const JsonValue& key = *response.find("key");
-    if (api.line().has("scopes") || response.find("fullAccess") || !items_at(key, "scopes").empty())
+    if (!workspace || api.line().has("scopes") || response.find("fullAccess") ||
+        !items_at(key, "scopes").empty())
         return;
-    if (!workspace) workspace = ask_for_workspace(api, text_at(key, "workspace"));
     const std::optional<JsonValue> document = parse_answer(workspace->body);
     if (!document || items_at(*document, "scopes").empty() || none_means_all(*workspace)) return;
     api.fail("warning: the key has no scopes, so every check that asks for one is denied; add "
