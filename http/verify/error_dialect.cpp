@@ -190,7 +190,9 @@ CompiledDialect::CompiledDialect(const WorkspaceDocument& document) : locale_(do
         Body& compiled = bodies_[i];
         compiled.pieces = compiler.pieces();
         const std::string* own = dialect ? look_up(dialect->messages, outcome) : nullptr;
-        compiled.names_cause = !own && (shows_code_ || status_of(outcome) != 401);
+        const bool has_message = std::ranges::any_of(
+            compiled.pieces, [](const Piece& piece) { return piece.gap == Piece::Gap::message; });
+        compiled.names_cause = has_message && !own && (shows_code_ || status_of(outcome) != 401);
         if (const auto cause = compiled.names_cause ? usual_cause(outcome) : std::nullopt)
             compiled.message = escaped(text_of(locale_, *cause));
         else
