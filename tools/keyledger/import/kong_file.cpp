@@ -20,6 +20,7 @@ struct KongEntity {
     const JsonValue* value;
     std::size_t line;
     std::string consumer;  // its username, custom ID or ID
+    bool is_reference;     // a member of a consumer group, which is listed like a consumer
 };
 
 // YAML makes a number of an unquoted name or token that has only digits.
@@ -37,17 +38,19 @@ std::string kong_consumer_name(const JsonValue& consumer) {
 // The documents outlive it.
 class KongEntities {
 public:
-    void collect(const JsonValue& value, const SourceLines& lines, const std::string& consumer) {
+    void collect(const JsonValue& value, const SourceLines& lines, const std::string& consumer,
+                 bool in_group = false) {
         // A plugin's settings can have members of any name.
         if (value.name == "config") return;
         for (std::size_t at = 0; at < value.items.size(); ++at) {
             const JsonValue& item = value.items[at];
             std::string owner = consumer;
             if (value.kind == JsonKind::array && item.kind == JsonKind::object) {
-                owner = value.name == "consumers" ? add_consumer(item) : owner_of(item, consumer);
-                lists_[value.name].push_back({&item, lines.items[at].line, owner});
+                const bool is_consumer = value.name == "consumers" && !in_group;
+                owner = is_consumer ? add_consumer(item) : owner_of(item, consumer);
+                lists_[value.name].push_back({&item, lines.items[at].line, owner, in_group});
             }
-            collect(item, lines.items[at], owner);
+            collect(item, lines.items[at], owner, in_group || value.name == "consumer_groups");
         }
     }
 
@@ -90,7 +93,22 @@ private:
     std::map<std::string, std::string> owners_;  // by each name that a reference may use
 };
 
+// Two consumers with one owner would get each other's groups.
+Called<> check_kong_consumers(KongEntities& entities, const std::string& name) {
+    std::map<std::string, std::size_t> lines;
+    for (const KongEntity& consumer : entities.list("consumers")) {
+        if (consumer.is_reference) continue;
+        const auto [first, is_new] = lines.try_emplace(consumer.consumer, consumer.line);
+        if (is_new) continue;
+        return call_failure(name + ":" + std::to_string(consumer.line) +
+                            ": this consumer would become the same owner as the one in line " +
+                            std::to_string(first->second) + "; give one of them another username");
+    }
+    return {};
+}
+
 Called<std::string> kong_lines_of(KongEntities& entities, const std::string& name) {
+    TRY(check_kong_consumers(entities, name));
     std::map<std::string, std::vector<std::string>> groups = entities.by_owner("acls", "group");
     // In Kong, `*` is an ordinary character of a name. In a scope it would be a wildcard.
     for (auto& [owner, names] : groups)
