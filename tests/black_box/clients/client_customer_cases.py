@@ -19,6 +19,25 @@ CURRENT = {"period": "current"}
 SPLIT = ("fromPlan", "fromCredits", "overage")
 
 
+class UnsetCursorCases:
+    """For the libraries whose queries can hold a null."""
+
+    def test_a_billing_job_without_a_cursor_gets_only_final_statements(self):
+        slug, do = self.workspace(), self.shared.do
+        do("setCustomer", workspace=slug, id="ada", body={})
+        do("closeCustomer", workspace=slug, id="ada")
+
+        def last():
+            return do("listStatements", workspace=slug)["items"]
+
+        self.assertFalse(eventually(last)[0]["final"])
+        first_run = do("listStatements", workspace=slug, query={"endedAfter": None})
+        self.assertEqual(first_run["items"], [])
+        self.assertIn("endedUntil", first_run)
+        both = {"endedAfter": None, "period": "last"}
+        self.assertEqual(len(do("listStatements", workspace=slug, query=both)["items"]), 1)
+
+
 class CustomerCases:
     def test_a_customer_is_served_billed_and_closed_although_every_answer_is_lost_once(self):
         who = {"workspace": "acme", "id": "org/7:close"}

@@ -14,6 +14,7 @@ from harness.program import ROOT
 
 from clients import client_cases
 from clients.client_batch_cases import BatchCases
+from clients.client_customer_cases import UnsetCursorCases
 from clients.client_driver import repository_of, run
 from clients.client_stack_cases import StackCases, StackClientCases
 from clients.client_stale_cases import StaleBatchCases
@@ -121,7 +122,9 @@ def with_frameworks(framework):
     return [*python_with_frameworks(), DRIVERS / "driver.py", framework]
 
 
-class Python(StackClientCases, client_cases.ClientCases, TransportCases, LedgerCase):
+class Python(
+    StackClientCases, client_cases.ClientCases, UnsetCursorCases, TransportCases, LedgerCase
+):
     readme = ROOT / FOLDER / "README.md"
     language = "python"
 

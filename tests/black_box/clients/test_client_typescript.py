@@ -13,6 +13,7 @@ from harness.cases import LedgerCase
 from harness.program import ROOT
 
 from clients.client_cases import ClientCases, EarlierMiddlewareCases, GuardCases
+from clients.client_customer_cases import UnsetCursorCases
 from clients.client_driver import code_blocks, git, repository_of, run
 from clients.client_stack_cases import StackCases, StackClientCases
 
@@ -124,7 +125,7 @@ class Framework:
         return ["node", "--liftoff-only", compiled_project() / "driver.mjs", cls.framework]
 
 
-class Fetch(Framework, StackClientCases, ClientCases, LedgerCase):
+class Fetch(Framework, StackClientCases, ClientCases, UnsetCursorCases, LedgerCase):
     framework = "fetch"
     readme = README
     language = "js"

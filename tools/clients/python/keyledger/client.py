@@ -724,7 +724,13 @@ class Keyledger:
     def list_statements(
         self, workspace: str, *, timeout: float = 300, **query: Any
     ) -> schema.StatementList:
-        """Returns the statements of all customers, or raises: you never get a part of them."""
+        """Returns the statements of all customers, or raises: you never get a part of them.
+
+        `endedAfter=None`, as in a billing job's first run, returns all final statements.
+        """
+        # Leaving it out would select the last period, whose statements may not be final.
+        if "endedAfter" in query and query["endedAfter"] is None and "period" not in query:
+            query["endedAfter"] = "1970-01-01T00:00:00Z"
         return self._statements(workspace_path(workspace, "statements"), query, timeout)
 
     def customer_statements(

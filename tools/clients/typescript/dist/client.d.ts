@@ -77,7 +77,10 @@ export declare class Keyledger {
 		statements: (workspace: string, owner: string, query?: api.CustomerStatementQuery, options?: RequestOptions) => Promise<api.StatementList>;
 	};
 	readonly statements: {
-		/** Returns the statements of all customers, or throws: you never get a part of them. */
+		/**
+		 * Returns the statements of all customers, or throws: you never get a part of them.
+		 * `{ endedAfter: undefined }`, as in a billing job's first run, returns all final statements.
+		 */
 		list: (workspace: string, query?: api.StatementQuery, options?: RequestOptions) => Promise<api.StatementList>;
 	};
 	/** The keys in an account share its limits, and are denied while it is suspended. */

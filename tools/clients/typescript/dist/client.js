@@ -1,5 +1,5 @@
 import { refuseFunctions } from "./callbacks.js";
-import { customerPath, readStatements } from "./customers.js";
+import { customerPath, readStatements, withFirstCursor } from "./customers.js";
 import { KeyledgerError } from "./errors.js";
 import { waitForPending } from "./refund-wait.js";
 import { idempotencyKeyOf, REFUND_CHECK, Transport } from "./transport.js";
@@ -94,7 +94,7 @@ export class Keyledger {
 		statements: async (workspace, owner, query, options) => this.#statements(listPath(workspace, `${customerPath(owner)}/statements`), query, options),
 	};
 	statements = {
-		list: (workspace, query, options) => this.#statements(listPath(workspace, "statements"), query, options),
+		list: (workspace, query, options) => this.#statements(listPath(workspace, "statements"), withFirstCursor(query), options),
 	};
 	accounts = {
 		create: (workspace, account, options) => this.#post(listPath(workspace, "accounts"), account, options),

@@ -1,3 +1,4 @@
-import type { StatementList } from "./schema.js";
+import type { StatementList, StatementQuery } from "./schema.js";
 export declare function customerPath(owner: string): string;
+export declare function withFirstCursor(query?: StatementQuery): StatementQuery | undefined;
 export declare function readStatements(response: Response): Promise<StatementList>;

@@ -6,6 +6,11 @@ export function customerPath(owner) {
 	}
 	return `customers/${encodeURIComponent(owner).replace(/^\.\.?$/, "$&%20")}`;
 }
+export function withFirstCursor(query) {
+	if (!query || !("endedAfter" in query) || "period" in query)
+		return query;
+	return { ...query, endedAfter: query.endedAfter ?? "1970-01-01T00:00:00Z" };
+}
 export async function readStatements(response) {
 	let cause;
 	const list = await response.json().catch((error) => void (cause = error));

@@ -1,5 +1,5 @@
 import { refuseFunctions } from "./callbacks.js";
-import { customerPath, readStatements } from "./customers.js";
+import { customerPath, readStatements, withFirstCursor } from "./customers.js";
 import { KeyledgerError } from "./errors.js";
 import { waitForPending } from "./refund-wait.js";
 import type * as api from "./schema.js";
@@ -191,10 +191,13 @@ export class Keyledger {
   };
 
   readonly statements = {
-    /** Returns the statements of all customers, or throws: you never get a part of them. */
+    /**
+     * Returns the statements of all customers, or throws: you never get a part of them.
+     * `{ endedAfter: undefined }`, as in a billing job's first run, returns all final statements.
+     */
     list: (
       workspace: string, query?: api.StatementQuery, options?: RequestOptions,
-    ) => this.#statements(listPath(workspace, "statements"), query, options),
+    ) => this.#statements(listPath(workspace, "statements"), withFirstCursor(query), options),
   };
 
   /** The keys in an account share its limits, and are denied while it is suspended. */

@@ -1,6 +1,6 @@
 // Addresses a customer, and reads statements.
 import { KeyledgerError } from "./errors.js";
-import type { StatementList } from "./schema.js";
+import type { StatementList, StatementQuery } from "./schema.js";
 
 export function customerPath(owner: string): string {
   // These would address another route, or a customer called "undefined".
@@ -10,6 +10,12 @@ export function customerPath(owner: string): string {
   }
   // fetch would resolve "." and "..". The server ignores a trailing space.
   return `customers/${encodeURIComponent(owner).replace(/^\.\.?$/, "$&%20")}`;
+}
+
+// Leaving an unset cursor out would select the last period, whose statements may not be final.
+export function withFirstCursor(query?: StatementQuery): StatementQuery | undefined {
+  if (!query || !("endedAfter" in query) || "period" in query) return query;
+  return { ...query, endedAfter: query.endedAfter ?? "1970-01-01T00:00:00Z" };
 }
 
 export async function readStatements(response: Response): Promise<StatementList> {
