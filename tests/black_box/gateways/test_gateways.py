@@ -400,6 +400,17 @@ class Nginx(Recipe, LedgerCase):
             self.assertEqual(answer.status, status)
         self.assertEqual(self.gateway.log_path.read_bytes()[before:], b"")
 
+    def test_a_denial_keeps_its_cause_although_its_body_is_fetched_again(self):
+        path = "/v1/workspaces/hostreach"
+        errors = self.expect(self.root.get(path))["errors"]
+        self.addCleanup(self.root.patch, path, {"errors": errors})
+        self.expect(self.root.patch(path, {"errors": {"messages": {"insufficient_scope": None}}}))
+        weak = self.hostreach(scopes=["campaigns:read"])
+        body = '{"statusCode":403,"message":"This API key lacks a required scope: leads:read"}'
+        answer = self.client.get("/leads", headers=bearer(weak.token))
+        self.refused(answer, 403, body)
+        self.assertIsNone(answer.header("X-Keyledger-Cause"))
+
     def test_denials_share_one_connection_to_keyledger(self):
         link = Link(self.checker)
         self.addCleanup(link.close)
