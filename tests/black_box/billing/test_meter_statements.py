@@ -69,6 +69,32 @@ class Statements(MeterCase):
         self.assertEqual(february["meters"]["emails"]["adjustments"], -8)
         self.assert_same_after_rebuild()
 
+    def test_a_named_quota_on_cost_is_included_if_its_window_is_the_period(self) -> None:
+        def included() -> Any:
+            return self.of("ada")[-1]["included"]
+
+        self.choose("daily", units=named("cost", 5, "day"))
+        self.assertIsNone(included())
+        self.choose("mail", units=named("emails", 7))
+        self.assertIsNone(included())
+        self.choose("denver", units=named("cost", 9, timeZone="America/Denver"))
+        self.assertIsNone(included())
+        self.choose("pro", units=named("cost", 100, overage=50), daily=named("cost", 900, "day"))
+        self.send(120)
+        self.assertEqual(pick(self.of("ada"), "included", "overage"), [(100, 20)])
+        larger = {"namedLimits": {"units": named("cost", 200)}}
+        self.expect(self.root.patch(f"{self.home}/plans/pro", larger))
+        self.send(3)
+        self.put("ada", namedLimits={"units": {"limit": 300}})
+        self.send(4)
+        self.do("ada", "refund", cost=5)
+        spans = pick(self.of("ada")[-1]["plans"][-3:], "included", "cost")
+        self.assertEqual(spans, [(100, 120), (200, 2), (300, 0)])
+        self.put("ada", billingAnchor=f"{self.year}-01-05")
+        self.assertEqual(included(), 300)
+        self.clock.move_past(self.day(2, 5) + DUE)
+        self.assert_same_after_rebuild()
+
     def overage_billed(self) -> list[Any]:
         return [pick(one.get("meterLines", []), "overage") for one in self.settled()]
 

@@ -156,6 +156,30 @@ class KeyHealth(MovedClockCase, TerminalCase):
         self.act(account, "suspend")
         self.assertEqual(self.health(idle.id)["state"], "account_suspended")
 
+    def test_a_quotas_refusal_ends_with_a_top_up_or_a_new_window(self):
+        self.clock.begin_window(HOUR)
+        limit = {"limit": 10, "window": "1h"}
+        for action, body in (("credit", {"units": 50}), ("refund", {"cost": 10}), (None, None)):
+            account = self.account(quota=limit)
+            key = self.key(self.home, account=account)
+            self.check(key, cost=10)
+            # The top-up overtakes the record of this denial.
+            self.assertEqual(self.code(key.token), "quota_exceeded")
+            if action:
+                self.act(account if action == "credit" else key.id, action, body)
+            else:
+                self.clock.move(HOUR)
+            eventually(lambda key=key: self.usage(key.id)["quota_exceeded"] == 1)
+            with self.subTest(action):
+                self.assertEqual(self.health(key.id)["state"], "ok")
+                self.assertEqual(self.ids("refused=true"), [])
+
+    def test_a_check_that_costs_more_than_is_left_stays_refused(self):
+        key = self.key(self.home, account=self.account(quota={"limit": 10}))
+        self.check(key, cost=2)
+        self.check(key, "quota_exceeded", cost=9)
+        self.assertEqual(self.health(key.id)["state"], "refused")
+
     def test_a_refusal_outlasts_a_restart_but_not_a_day(self):
         self.clock.begin_window(DAY)
         self.clock.move(23 * HOUR)

@@ -1,0 +1,230 @@
+"""A denial names its cause, as far as the workspace's contract allows."""
+
+import json
+from typing import Any
+
+from harness.batches import ask_batch
+from harness.cases import Key, made_up_token
+from harness.client import Client
+from harness.derived import DERIVING, derive
+from harness.light_edge import LightEdge, make_group
+from harness.moved_clock import HOUR
+from harness.program import eventually, run_program
+from limits.limit_cases import LimitCase, quota, rate
+
+INVALID = "Invalid or missing API key"
+HIDING = {"contentType": "application/json", "body": {"detail": "{message}"}}
+SAME_ID = {"X-Request-Id": "one"}
+
+
+class CauseCase(LimitCase):
+    def setUp(self) -> None:
+        self.home = self.workspace(meters={"emails": {"scopes": ["mail:send"]}}, **DERIVING)
+        self.path = f"/v1/workspaces/{self.home}"
+
+    def customers_key(self, owner: str, plan: Any = None, **fields: Any) -> Key:
+        if plan is not None:
+            self.expect(self.root.post(f"{self.path}/plans", {"slug": owner} | plan), 201)
+            fields["plan"] = owner
+        self.expect(self.root.put(f"{self.path}/customers/{owner}", fields), 201)
+        return self.key(self.home, owner=owner, scopes=["a:read", "a:write", "mail:send"])
+
+    def suspended(self, owner: str) -> Key:
+        key = self.customers_key(owner)
+        self.expect(self.root.post(f"{self.path}/customers/{owner}:suspend", {}))
+        return key
+
+    def said(self, token: str, scopes: str = "a:read", client: Client | None = None) -> str:
+        """The message of a denial, which must be the same on every route."""
+        client = client or self.anonymous
+        headers = SAME_ID | {"X-Api-Key": token}
+        asked = headers | {"X-Keyledger-Want-Cause": "true"}
+        denial = client.get(f"/v1/authorize/{self.home}/{scopes}", headers=asked)
+        cause = {"X-Keyledger-Cause": denial.header("X-Keyledger-Cause") or ""}
+        errors = f"/v1/errors/{self.home}/{denial.header('X-Keyledger-Code')}"
+        self.assertEqual(client.get(errors, headers=SAME_ID | cause).body, denial.body)
+        envoy = client.get(f"/v1/ext-authz/{self.home}/{scopes}/_/path", headers=headers)
+        self.assertEqual((envoy.body, envoy.header("X-Keyledger-Cause")), (denial.body, None))
+        body = {"token": token, "workspace": self.home, "scopes": scopes.split(","), "answer": True}
+        for verdict in (client.post("/v1/verify", body), *ask_batch(client, [body])):
+            detail = json.loads(verdict.json["answer"]["body"])["detail"]
+            self.assertEqual(detail, denial.json["detail"])
+        return denial.json["detail"]
+
+    def told_itself(self, token: str) -> str:
+        answer = self.anonymous.get("/v1/me", token=token)
+        return self.problem(answer, 401, "unauthenticated")["detail"]
+
+
+class Causes(CauseCase):
+    def test_a_401_says_whether_the_key_or_its_account_has_stopped(self) -> None:
+        paused, both = self.key(self.home), self.suspended("both")
+        for key in (paused, both):
+            self.act(key.id, "suspend")
+        cases = [
+            (paused, "This API key is suspended"),
+            (both, "This API key is suspended"),
+            (self.suspended("late"), "Your account is suspended"),
+            (self.key(self.home, notBefore="9d"), "This API key is not valid yet"),
+            (self.key(self.home, expiresAt="1h"), "This API key has expired"),
+            (
+                self.customers_key("trial", expiresAt="1h"),
+                "Your account's trial or subscription has ended",
+            ),
+        ]
+        self.clock.move(2 * HOUR)
+        for key, text in cases:
+            with self.subTest(text):
+                self.assertEqual([self.said(key.token), self.told_itself(key.token)], [text] * 2)
+
+    def test_a_token_that_has_ended_for_good_learns_nothing(self) -> None:
+        revoked, rotated = self.suspended("ada"), self.suspended("bo")
+        closed = self.customers_key("cy")
+        self.act(revoked.id, "revoke")
+        self.act(rotated.id, "rotate")
+        self.expect(self.root.post(f"{self.path}/customers/cy:close", {}))
+        unknown = self.told_itself(made_up_token())
+        for token in (made_up_token(), revoked.token, rotated.token, closed.token):
+            self.assertEqual([self.said(token), self.told_itself(token)], [INVALID, unknown])
+
+    def test_a_derived_token_and_another_workspace_learn_nothing_about_the_customer(self) -> None:
+        key = self.customers_key("ada", expiresAt="10m")
+        token = derive(self.anonymous, key)
+        self.clock.move(700)
+        self.assertEqual(self.said(token), "This token has expired")
+        self.expect(self.root.post(f"{self.path}/customers/ada:suspend", {}))
+        self.assertEqual(self.said(token), "This API key is suspended")
+        self.home = self.workspace()
+        self.assertEqual(self.said(key.token), "This API key is suspended")
+
+    def test_a_403_names_the_scopes_and_the_plan_that_withholds_them(self) -> None:
+        key = self.customers_key("ada", {"scopes": ["a:read", "b:*"]})
+        for scopes, text in (
+            ("a:read,b:read,b:write", "This API key lacks a required scope: b:read, b:write"),
+            ("a:write,b:read", "Your plan does not include a required scope: a:write"),
+        ):
+            self.assertEqual(self.said(key.token, scopes), text)
+        many = [f"b:{letter * 100}" for letter in "abcde"]
+        self.assertTrue(self.said(key.token, ",".join(many)).endswith(f"{many[1]}, ..."))
+
+    def test_a_429_says_whose_limit_it_is(self) -> None:
+        monthly = {"kind": "quota", "meter": "emails", "limit": 1, "window": "month"}
+        burst = {"kind": "rate", "meter": "checks", "limit": 1, "window": "1d"}
+        of_account = "Too many requests from your account; try again later"
+        self.clock.begin_window(HOUR)
+        for key, text in (
+            (self.limited(1, scopes=["mail:send"]), "The quota of this API key is used up"),
+            (self.customers_key("ada", quota=quota(1)), "The quota of your account is used up"),
+            (
+                self.customers_key("bo", {"namedLimits": {"monthly": monthly}}),
+                "A quota of your account is used up: monthly (emails)",
+            ),
+            (self.customers_key("cy", rateLimit=rate(1)), of_account),
+            (self.customers_key("di", {"namedLimits": {"burst": burst}}), of_account),
+            (
+                self.customers_key("ed", {"namedLimits": {"burst": burst | {"per": "key"}}}),
+                "Too many requests; try again later",
+            ),
+        ):
+            with self.subTest(text):
+                self.assertEqual(self.code(key.token, scopes=["mail:send"]), "valid")
+                self.assertEqual(self.said(key.token, "mail:send"), text)
+
+    def test_the_workspace_chooses_the_language_and_its_own_words_win(self) -> None:
+        suspended, spent = self.suspended("ada"), self.customers_key("bo", quota=quota(1))
+        self.spend(spent)
+        unknown = self.told_itself(made_up_token())
+        own = {"body": {"code": "{code}"}, "messages": {"401": "No", "quota_exceeded": "Pay"}}
+        for change, texts in (
+            ({"locale": "es"}, ["Su cuenta está suspendida", "La cuota de su cuenta se agotó"]),
+            ({"locale": "en", "errors": HIDING}, [INVALID, "The quota of your account is used up"]),
+            ({"errors": own | {"body": HIDING["body"] | own["body"]}}, ["No", "Pay"]),
+        ):
+            self.expect(self.root.patch(self.path, change))
+            self.assertEqual([self.said(key.token) for key in (suspended, spent)], texts)
+            if "errors" in change:
+                self.assertEqual(self.told_itself(suspended.token), unknown)
+
+    def test_the_errors_route_ignores_a_cause_that_does_not_fit(self) -> None:
+        def detail(code: str, cause: str) -> str:
+            headers = {"X-Keyledger-Cause": cause}
+            return self.anonymous.get(f"/v1/errors/{self.home}/{code}", headers=headers).json[
+                "detail"
+            ]
+
+        plain = "This API key lacks a required scope"
+        self.assertEqual(detail("revoked", "account_suspended"), INVALID)
+        for cause in ("nonsense", "account_quota", "key_scope", "key_scope " + "a" * 400):
+            self.assertEqual(detail("insufficient_scope", cause), plain)
+        self.assertEqual(detail("insufficient_scope", 'key_scope "\\'), plain + ': "\\')
+
+    def test_a_light_edge_says_the_same(self) -> None:
+        suspended, spent = self.suspended("ada"), self.customers_key("bo", quota=quota(1))
+        trial = self.customers_key("cy", expiresAt="1m")
+        self.spend(spent)
+        self.clock.move(90)
+        group = make_group(self.server, self.home, [self.home])
+        edge = LightEdge(self.server, group, environment=self.server.environment)
+        self.addCleanup(edge.close)
+        self.addCleanup(edge.start().stop)
+        client = edge.client()
+        self.addCleanup(client.close)
+        for key, scopes in ((suspended, "a:b"), (spent, "a:read"), (spent, "a:b"), (trial, "a:b")):
+            self.assertEqual(self.said(key.token, scopes, client), self.said(key.token, scopes))
+
+    def test_a_weak_administrator_key_is_told_the_scope(self) -> None:
+        weak = self.admin(["events:read"]).token
+        for answer, words in (
+            (self.root.get(f"{self.path}/keys", token=weak), "scope: keys:read."),
+            (
+                self.root.post("/v1/verify", {"token": "x"}, token=weak),
+                "scope: keys:verify or keys:check.",
+            ),
+            (
+                self.root.get(f"{self.path}/keys", token=weak, headers={"Accept-Language": "es"}),
+                "permiso necesario: keys:read.",
+            ),
+        ):
+            self.assertIn(words, self.problem(answer, 403, "forbidden")["detail"])
+
+
+class Explanations(CauseCase):
+    def explained(self, key: Key, query: str = "") -> Any:
+        return self.document(key.id, f"/explanation?{query}")
+
+    def printed(self, key: Key, *arguments: str) -> str:
+        url = f"http://{self.server.host}:{self.server.port}"
+        environment = {"KEYLEDGER_URL": url, "KEYLEDGER_TOKEN": self.server.root_token}
+        done = run_program("explain", key.id, "-o", "table", *arguments, environment=environment)
+        self.assertEqual(done.returncode, 0, done)
+        return done.stdout
+
+    def test_a_full_rate_window_denies_the_explained_check_too(self) -> None:
+        self.clock.begin_window(HOUR)
+        limit = {"limit": 2, "window": "1m"}
+        burst = {"kind": "rate", "meter": "cost"} | limit
+        for key in (
+            self.key(self.home, rateLimit=limit),
+            self.customers_key("ada", rateLimit=limit),
+            self.customers_key("bo", {"namedLimits": {"burst": burst}}),
+        ):
+            self.spend(key)
+            self.assertIn("valid (by this node's count of the rate limits)", self.printed(key))
+            self.assertIn("1 left in this window", self.printed(key))
+            self.spend(key)
+            self.assertEqual(self.explained(key)["code"], "rate_limited")
+            self.assertEqual(self.explained(key, "at=+1s")["code"], "valid")
+            self.assertEqual(self.code(key.token), "rate_limited")
+        self.clock.move(60)
+        eventually(lambda: self.explained(key).get("recentDenials") == {"rate_limited": 1})
+        self.assertIn("exceeded a rate limit in the last 5 minutes: 1\n", self.printed(key))
+        self.clock.move(400)
+        self.assertNotIn("recentDenials", self.explained(key))
+
+    def test_a_check_can_cost_more_than_is_left(self) -> None:
+        key = self.customers_key("ada", quota=quota(3))
+        self.assertEqual(self.code(key.token, cost=4), "quota_exceeded")
+        eventually(lambda: "add --cost" in self.printed(key))
+        self.assertIn(": valid\n", self.printed(key, "--cost", "3"))
+        self.assertIn(": quota_exceeded\n", self.printed(key, "--cost", "4"))
+        self.problem(self.root.get(f"/v1/keys/{key.id}/explanation?cost=-1"), 400)
