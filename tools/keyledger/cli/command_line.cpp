@@ -173,7 +173,7 @@ ParsedCommandLine unknown_command(CommandTable table, const CLI::App& group) {
     if (const CommandRow* meant = command_for_habit(table, before, word)) {
         const std::string words(meant->words);
         ParsedCommandLine parsed = usage(unknown + "; did you mean `keyledger " + words + "`?");
-        parsed.help = "  " + words + ": " + std::string(meant->summary) + "\n";
+        parsed.help = "  " + words + "    " + std::string(meant->summary) + "\n";
         return parsed;
     }
     const std::string suggestion = did_you_mean(word, known);
