@@ -30,7 +30,7 @@ class Completion(unittest.TestCase):
         for typed, expected in (
             ("keys rev", {"revoke"}),
             ("keys list --rot", {"--rotated-before"}),
-            ("keys list -o ", {"json", "ndjson", "table"}),
+            ("keys list -o ", {"csv", "json", "ndjson", "table"}),
             ("completion ", {"bash", "fish", "zsh"}),
             ("help clus", {"cluster"}),
         ):

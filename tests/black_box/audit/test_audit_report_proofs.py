@@ -204,8 +204,6 @@ class Forms(ReportCase):
         self.assertEqual(records(excel, delimiter="\t"), records(plain))
         self.assertIn("Zoë", excel)
         self.cli(*report, "--excel", "-o", "json", status=USAGE)
-        refused = self.cli("keys", "list", "--workspace", home, "-o", "csv", status=USAGE)
-        self.assertIn("keyledger audit report inventory", refused.stderr)
 
     def test_lines_and_a_table_say_the_same(self):
         home = self.workspace()

@@ -21,6 +21,7 @@ class SupportRoutes(EdgeCase):
         paths = (
             f"{home}/keys?order=name&health=true&counts=true",
             f"{home}/usage:refusals?key={key}",
+            f"{prefix}/v1/keys/{key}/checks",
             f"{home}/usage:export?by=owner&since=-1d",
             f"{prefix}/v1/reports/inventory?{then}&format=csv",
             f"{prefix}/v1/reports/no-expiry?{then}",

@@ -135,7 +135,8 @@ class CommandLine(unittest.TestCase):
                  (["keys", "list", "--rot"], ["--rotated-before"]), (["keys", "get", "--cu"], ["--curl"]),
                  (["events", "--fo"], ["--follow"]), (["keys", "list", "-o", "t"], ["table"]),
                  (["keys", "list", "--workspace", "--"], []), (["serve", "--data", "--"], []),
-                 (["keys", "list", "-o", "c"], []), (["audit", "report", "-o", "c"], ["csv"]),
+                 (["keys", "list", "-o", "c"], ["csv"]), (["keys", "get", "-o", "c"], []),
+                 (["audit", "report", "-o", "c"], ["csv"]),
                  (["audit", "report", "rev"], ["revocations", "review"]),
                  (["events", "--follow", "--fr"], ["--from"]),
                  (["help", "keys", "imp"], ["import"]), (["doctor", "--da"], ["--data"])]

@@ -1,0 +1,101 @@
+"""`keyledger keys import` with Kong's declarative configuration."""
+
+import base64
+import json
+import secrets
+
+from harness.terminal import ERROR, TerminalCase
+
+CONFIGURATION = """\
+# Written by hand.
+---
+_format_version: "3.0"
+services:
+- name: orders
+  plugins:
+  - name: key-auth
+  - {{name: request-termination, consumer: 9b2e, enabled: {terminated}}}
+consumers:
+- username: ada
+  keyauth_credentials:
+  - key: {0}
+  - {{key: {1}, ttl: 60}}
+- custom_id: bob
+  id: 9b2e
+keyauth_credentials:
+- key: {2}
+  consumer: 9b2e
+"""
+GROUPS = "acls:\n- {consumer: ada, group: 'orders:write'}\n"
+
+
+class Kong(TerminalCase):
+    def setUp(self) -> None:
+        self.slug = self.workspace()
+        # YAML reads the last one as a number.
+        self.tokens = [f"k{secrets.token_hex(16)}" for _ in range(2)]
+        self.tokens.append(str(10**30 + secrets.randbelow(10**30)))
+
+    def configuration(self, terminated: str = "false") -> str:
+        return CONFIGURATION.format(*self.tokens, terminated=terminated)
+
+    def move(self, text: str, *flags: str, status: int = 0) -> str:
+        into = "--workspace", self.slug, "--environment", "live", "--scopes", "orders:read"
+        result = self.cli("keys", "import", "-", *into, *flags, text_in=text, status=status)
+        for token in self.tokens:
+            self.assertNotIn(token, result.stdout + result.stderr)
+        return result.stderr
+
+    def keys(self) -> list[dict]:
+        return self.many("keys", "list", "--workspace", self.slug)
+
+    def test_the_tokens_work_and_belong_to_their_consumers(self) -> None:
+        said = self.move(self.configuration(), "--exported-at", "2020-01-01")
+        self.assertIn("are not imported", said)
+        self.assertEqual([self.code(one) for one in self.tokens], ["valid", "expired", "valid"])
+        self.assertEqual([key["owner"] for key in self.keys()], ["ada", "ada", "bob"])
+
+    def test_the_same_in_json(self) -> None:
+        ada = {"username": "ada", "keyauth_credentials": [{"key": self.tokens[0]}]}
+        self.move(json.dumps({"_format_version": "3.0", "consumers": [ada]}, indent=2), "--tokens")
+        self.assertEqual(self.verify(self.tokens[0])["owner"], "ada")
+
+    def test_groups_and_plugins_of_a_consumer_need_a_decision(self) -> None:
+        text = self.configuration(terminated="true") + GROUPS
+        self.assertIn("-:12: column acls", self.move(text, status=ERROR))
+        mapped = "--column", "scopes=acls"
+        self.assertIn("-:17: column plugins", self.move(text, *mapped, status=ERROR))
+        self.assertEqual(self.keys(), [])
+        self.move(text, *mapped, "--ignore-column", "plugins")
+        scopes = [key["scopes"] for key in self.keys()]
+        self.assertEqual(scopes, [["orders:write"], ["orders:write"], ["orders:read"]])
+
+    def test_a_groups_name_is_no_wildcard(self) -> None:
+        text = self.configuration() + GROUPS.replace("orders:write", "orders:*")
+        self.move(text, "--column", "scopes=acls")
+        self.assertEqual(self.code(self.tokens[0], scopes=["orders:write"]), "insufficient_scope")
+
+    def test_nor_is_it_one_after_a_prefix(self) -> None:
+        text = self.configuration() + GROUPS.replace("orders:write", "*")
+        self.move(text, "--column", "scopes/group=acls")
+        self.assertEqual(self.keys()[0]["scopes"], ["group:_"])
+
+    def test_what_has_no_token_imports_nothing(self) -> None:
+        for other, problem in (
+            ('key: ${{ env "DECK_KEY" }}', "-:17: its `key` is a placeholder"),
+            ('key: "{vault://env/key}"', "-:17: its `key` is a placeholder"),
+            ("id: 1f0c", "-:17: has no `key`"),
+            ("key: [", "-:"),
+        ):
+            text = self.configuration().replace(f"key: {self.tokens[2]}", other)
+            self.assertIn(problem, self.move(text, status=ERROR))
+        said = self.move('_format_version: "3.0"\nservices: []\n', status=ERROR)
+        self.assertIn("has no keyauth_credentials", said)
+        self.assertEqual(self.keys(), [])
+
+    def test_the_server_names_the_file_and_the_command(self) -> None:
+        body = {"file": base64.b64encode(self.configuration().encode()).decode()}
+        answer = self.root.post(f"/v1/workspaces/{self.slug}/keys:import-table", body)
+        self.assertIn(b"Kong's declarative configuration", answer.body)
+        self.assertIn(b"keyledger keys import", answer.body)
+        self.assertEqual(self.keys(), [])
