@@ -42,6 +42,7 @@ class Completion(unittest.TestCase):
         for typed, expected in (
             ("keys rev", "keys revoke"),
             ("keys list --rot", "keys list --rotated-before"),
+            ("customers set ada --workspace a -o nd", "customers set ada --workspace a -o ndjson"),
             ("serve --log-format j", "serve --log-format json"),
             ("completion f", "completion fish"),
             ("help clus", "help cluster"),
