@@ -43,6 +43,8 @@ class Completion(unittest.TestCase):
             ("keys rev", "keys revoke"),
             ("keys list --rot", "keys list --rotated-before"),
             ("customers set ada --workspace a -o nd", "customers set ada --workspace a -o ndjson"),
+            ("keys get --cu", "keys get --curl"),
+            ("keys get k --as", "keys get k --as-of"),
             ("serve --log-format j", "serve --log-format json"),
             ("completion f", "completion fish"),
             ("help clus", "help cluster"),

@@ -58,7 +58,7 @@ std::string arguments_of(const CommandRow& row) {
     if (const std::string names(argument_names(row)); !names.empty())
         add("'1:" + escaped(row.argument, ":") + ":{_keyledger_names " + names + "}'");
     // Without this, zsh completes nothing after an argument that it wasn't told of.
-    if (!row.argument.empty()) add("'*:" + escaped(row.argument, ":") + ":'");
+    if (!row.argument.empty()) add("'*:" + escaped(row.argument, ":") + ":()'");
     return out;
 }
 

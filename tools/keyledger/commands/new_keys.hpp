@@ -9,7 +9,7 @@ namespace keyledger { inline namespace tools {
 void add_new_key_flags(RequestBody& body);
 
 // Makes a call that creates a key, and shows the response, or the token alone with --quiet.
-// It warns if the key has no scopes, and reads the workspace for that unless it is given.
+// With `workspace`, the response that describes it, it warns if the key has no scopes.
 ExitCode show_token(Api& api, const HttpCall& call,
                     const std::optional<HttpAnswer>& workspace = {});
 
