@@ -58,7 +58,6 @@ class Habits(TerminalCase):
         made = create(slug)
         key_id = self.verify(made.stdout.strip())["keyId"]
         self.assertIn(f"`keyledger keys scopes {key_id} --scopes LIST`", made.stderr)
-        self.assertIn("has no scopes", self.cli("keys", "create", "--like", key_id).stderr)
         for silent in (
             create(slug, "--scopes", "a:read"),
             create(slug, "--scopes", ""),

@@ -80,6 +80,12 @@ class Kong(TerminalCase):
         self.move(text, "--column", "scopes/group=acls")
         self.assertEqual(self.keys()[0]["scopes"], ["group:_"])
 
+    def test_two_consumers_never_share_an_owner(self) -> None:
+        text = self.configuration().replace("custom_id: bob", "custom_id: ada")
+        self.assertIn("-:14: this consumer would become the same", self.move(text, status=ERROR))
+        self.assertEqual(self.keys(), [])
+        self.move(self.configuration() + "consumer_groups:\n- consumers: [{username: ada}]\n")
+
     def test_what_has_no_token_imports_nothing(self) -> None:
         for other, problem in (
             ('key: ${{ env "DECK_KEY" }}', "-:17: its `key` is a placeholder"),
