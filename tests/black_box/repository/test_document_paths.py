@@ -15,7 +15,7 @@ SOURCE_NAME = re.compile(r"`([\w*][\w./*-]*\.(?:cpp|hpp|capnp|py|tsx?))`")
 # A README's table of components names folders in the same way.
 FOLDER_NAME = re.compile(r"^\| `(\w[\w/-]*)/`", re.MULTILINE)
 # These only look like paths of the repository: the reader's own files, and a Git tag.
-NOT_PATHS = {"app.py", "website.py", "tools/clients/go/vVERSION"}
+NOT_PATHS = {"app.py", "invoices.py", "website.py", "tools/clients/go/vVERSION"}
 
 
 def anchors_of(text):
