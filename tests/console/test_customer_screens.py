@@ -83,7 +83,8 @@ class Support(CustomerCase):
         self.assert_presentable(page, "customer")
 
         # The key's "Why?" gives the same answer, and its buttons change the account.
-        page.get_by_role("link", name="site", exact=True).click()
+        keys = page.get_by_role("region", name="API keys")
+        keys.get_by_role("link", name="site", exact=True).click()
         page.get_by_role("button", name="Why?").click()
         expect(dialog).to_contain_text(sentence)
         dialog.get_by_text("Try a check against the rules").click()
