@@ -276,5 +276,9 @@ FLOORS = (
 
 def table_of(bounds: tuple[Bound, ...], documents: dict[str, Document]) -> str:
     """`documents` are by part."""
-    head = ["part", "what", "bound", "before", "now", "met"]
-    return str(table(head, [bound.row(documents) for bound in bounds]))
+    head = ["part", "what", "bound", "before", "measured", "met"]
+    rows = [head, *(bound.row(documents) for bound in bounds)]
+    before = head.index("before")
+    if not any(row[before] for row in rows[1:]):
+        rows = [row[:before] + row[before + 1 :] for row in rows]
+    return str(table(rows[0], rows[1:]))

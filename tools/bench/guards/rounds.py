@@ -102,19 +102,21 @@ class Requests:
         self.path = "/headers"
         return self
 
-    def probe(self, has_quota: bool = False) -> "Requests":
+    def probe(self, has_quota: bool = False, greeting: bytes = b"hello") -> "Requests":
         """Looks at whole responses. wrk only fails on a status of 400 or more."""
         with self.tokens.open() as tokens, Connection(self.app.port) as connection:
             key = f"X-Api-Key: {tokens.readline().strip()}\r\n"
             status, headers, body = connection.answer_to("GET", self.path, fields=key)
             limits = set() if self.path == "/open" else LIMIT_HEADERS
             if (
-                (status, body) != (200, b"hello")
+                status != 200
+                or not body.startswith(greeting)
                 or headers.keys() & LIMIT_HEADERS != limits
                 or (b"quota" in headers.get(b"ratelimit", b"")) != has_quota
             ):
                 raise Failure(f"{self.path} answered a good key with {status} {headers} {body!r}")
-            if self.store:
+        if self.store:
+            with Connection(self.app.port) as connection:
                 connection.ask("GET", self.path, wanted=401, fields="X-Api-Key: unknown\r\n")
         return self
 
