@@ -80,6 +80,14 @@ class Kong(TerminalCase):
         self.move(text, "--column", "scopes/group=acls")
         self.assertEqual(self.keys()[0]["scopes"], ["group:_"])
 
+    def test_two_groups_never_share_a_scope(self) -> None:
+        groups = "acls:\n- {consumer: ada, group: 'a b'}\n- {consumer: bob, group: a_b}\n"
+        said = self.move(
+            self.configuration() + groups, "--column", "scopes/group=acls", status=ERROR
+        )
+        self.assertIn("-:21: this group would become the same scope as the one in line 20", said)
+        self.assertEqual(self.keys(), [])
+
     def test_two_consumers_never_share_an_owner(self) -> None:
         text = self.configuration().replace("custom_id: bob", "custom_id: ada")
         self.assertIn("-:14: this consumer would become the same", self.move(text, status=ERROR))

@@ -107,8 +107,27 @@ Called<> check_kong_consumers(KongEntities& entities, const std::string& name) {
     return {};
 }
 
+// A scope has `_` for several characters. The members of two such groups would share their access.
+Called<> check_kong_groups(KongEntities& entities, const std::string& name) {
+    constexpr std::string_view replaced = "*/: @";
+    std::map<std::string, const KongEntity*> by_scope;
+    for (const KongEntity& member : entities.list("acls")) {
+        const std::string group = kong_text(*member.value, "group");
+        std::string scope = group;
+        std::ranges::replace_if(
+            scope, [&](char c) { return replaced.find(c) != std::string_view::npos; }, '_');
+        const KongEntity& first = *by_scope.try_emplace(scope, &member).first->second;
+        if (kong_text(*first.value, "group") == group) continue;
+        return call_failure(name + ":" + std::to_string(member.line) +
+                            ": this group would become the same scope as the one in line " +
+                            std::to_string(first.line) + "; rename one of them");
+    }
+    return {};
+}
+
 Called<std::string> kong_lines_of(KongEntities& entities, const std::string& name) {
     TRY(check_kong_consumers(entities, name));
+    TRY(check_kong_groups(entities, name));
     std::map<std::string, std::vector<std::string>> groups = entities.by_owner("acls", "group");
     // In Kong, `*` is an ordinary character of a name. In a scope it would be a wildcard.
     for (auto& [owner, names] : groups)
