@@ -82,6 +82,16 @@ class BeyondTheWait(RefundCase):
         self.expect(refund(self.app, receipt))
         self.assertEqual(self.billed("ada"), {"trial": 20})
 
+    def test_long_after_the_change_a_refund_hurries_this_nodes_checks(self) -> None:
+        key = self.upgraded("ada", "open")
+        self.clock.move(60)
+        self.after_a_flush(key)
+        check(self.app, key, {}, cost=5)
+        self.act(key.id, "refund", {"cost": 5})
+        self.assertEqual(self.billed("ada"), {"trial": 20})
+        self.act(key.id, "refund", {"cost": 7})
+        self.assertEqual(self.billed("ada"), {"trial": 13})
+
     def test_a_meter_of_the_trial_does_not_stand_in_either(self) -> None:
         key = self.upgraded("ada", "open")
         verdict = check(self.app, key, WITH_RECEIPT, cost=0, meters={"emails": 3})

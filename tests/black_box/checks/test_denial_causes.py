@@ -57,6 +57,14 @@ class CauseCase(LimitCase):
 
 
 class Causes(CauseCase):
+    def test_a_body_without_a_message_names_no_cause(self) -> None:
+        key = self.suspended("ada")
+        self.expect(self.root.patch(self.path, {"errors": HIDING | {"body": {"code": "{code}"}}}))
+        headers = {"X-Api-Key": key.token, "X-Keyledger-Want-Cause": "true"}
+        denial = self.anonymous.get(f"/v1/authorize/{self.home}/a:read", headers=headers)
+        self.assertEqual((denial.status, denial.header("X-Keyledger-Cause")), (401, None))
+        self.assertEqual(self.told_itself(key.token), self.told_itself(made_up_token()))
+
     def test_a_401_says_whether_the_key_or_its_account_has_stopped(self) -> None:
         paused, both = self.key(self.home), self.suspended("both")
         for key in (paused, both):

@@ -174,6 +174,17 @@ class KeyHealth(MovedClockCase, TerminalCase):
                 self.assertEqual(self.health(key.id)["state"], "ok")
                 self.assertEqual(self.ids("refused=true"), [])
 
+    def test_only_a_later_refund_ends_a_denial(self):
+        self.clock.begin_window(HOUR)
+        key = self.key(self.home, account=self.account(quota={"limit": 1000}))
+        self.check(key, cost=500)
+        self.act(key.id, "refund", {"cost": 1})
+        self.clock.move(1)
+        self.check(key, "quota_exceeded", cost=600)
+        self.assertEqual(self.health(key.id)["state"], "refused")
+        self.act(key.id, "refund", {"cost": 400})
+        self.assertEqual(self.health(key.id)["state"], "ok")
+
     def test_a_check_that_costs_more_than_is_left_stays_refused(self):
         key = self.key(self.home, account=self.account(quota={"limit": 10}))
         self.check(key, cost=2)
