@@ -36,8 +36,10 @@ def owner_of(plan: Plan, number: int) -> str:
 class InKeyledger:
     """Imports its customers, which is much quicker than creating them one by one."""
 
-    def __init__(self, server: Keyledger) -> None:
+    def __init__(self, server: Keyledger, caller_has_key: bool = False) -> None:
         assert server.process
+        # The server counts the caller's own key as a valid check too.
+        self.counted_per_check = 2 if caller_has_key else 1
         self.server = server
         self.process: Process = server.process
         with Connection(server.port, server.root_token) as root:
@@ -66,7 +68,7 @@ class InKeyledger:
 
     def counts(self) -> Counts:
         numbers = metrics(self.server.port)
-        allowed = numbers['keyledger_checks_total{outcome="valid"}']
+        allowed = numbers['keyledger_checks_total{outcome="valid"}'] // self.counted_per_check
         return Counts(int(allowed), int(numbers["keyledger_http_requests_total"]))
 
 
