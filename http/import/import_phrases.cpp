@@ -21,6 +21,10 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
     {"can't be read:", "no se puede leer:"},
     {"has no keys: check that the export succeeded",
      "no contiene claves: compruebe la exportación"},
+    {"is Kong's declarative configuration, which only the command line reads: run `keyledger keys "
+     "import` with this file and --tokens",
+     "es la configuración declarativa de Kong, que solo se puede leer con la línea de comandos: "
+     "ejecute `keyledger keys import` con este archivo y --tokens"},
     {"file has no keys", "el archivo no contiene claves"},
     {"is too long for one request", "es demasiado larga para una solicitud"},
     {"has more than {#} values: use keyledger keys import",
