@@ -164,7 +164,7 @@ class Hostreach(MovedClockCase):
     def test_limits_and_quotas_are_429(self):
         limited = self.make(rateLimit={"limit": 1, "window": "1d"}).token
         used_up = self.make(quota={"limit": 1, "window": "30d"}).token
-        account = {"name": "Shared", "quota": {"limit": 1, "window": "30d"}}
+        account = {"name": "Shared", "environment": "live", "quota": {"limit": 1, "window": "30d"}}
         shared = self.root.post("/v1/workspaces/hostreach/accounts", account)
         for token, message in (
             (self.make(account=shared.json["id"]).token, "The quota of your account is used up"),
