@@ -75,6 +75,8 @@ tags:
       source describes their messages.
   - name: People
     description: People, workloads, and the document that says whose tokens open sessions.
+  - name: Portal
+    description: Open the portal, in which your customers manage their own keys.
   - name: Console
     description: Sign in to the web console, and out.
   - name: Service
@@ -3432,8 +3434,9 @@ paths:
 
         The first page includes the checks that this node has just answered. Those of other nodes and edges appear
         once they are recorded. Pages follow the order of recording, and each is sorted by `time`, so checks that an
-        edge has reported late are on an earlier page than their time suggests. A page can be short or empty and still
-        have a `nextCursor`. `detailsFrom` and `gaps` say where checks are missing.
+        edge has reported late are on an earlier page than their time suggests. The server bounds its work for each
+        page, so a page can be short or empty and still have a `nextCursor`. It then has `stoppedAt`. `detailsFrom` and
+        `gaps` say where checks are missing.
       parameters:
         - $ref: '#/components/parameters/limitParam'
         - $ref: '#/components/parameters/cursorParam'
@@ -5401,7 +5404,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/workspaceParam'
     post:
-      tags: [Console]
+      tags: [Portal]
       operationId: createPortalSession
       summary: Let a customer manage their own keys
       description: |
@@ -13165,9 +13168,22 @@ components:
           description: The expected result of a check, as far as the ledger shows.
         spentMeters:
           type: array
-          description: Meters that this check doesn't count on, and whose quota is used up. Absent if there are none.
+          description: |
+            Meters that this check doesn't count on, and whose quota has nothing left. Checks that count on them are
+            denied, even if `code` is `valid`. Absent if there are none.
           items:
-            type: string
+            type: object
+            required: [meter, limitName]
+            properties:
+              meter:
+                type: string
+                description: The meter.
+              limitName:
+                type: string
+                description: The named quota that denies its checks.
+              overageCap:
+                type: integer
+                description: The customer's own cap on the overage, if the quota would allow a check without it.
         rules:
           type: array
           description: The rules, in the order in which a check evaluates them.
@@ -13208,6 +13224,9 @@ components:
               meter:
                 type: string
                 description: The meter of `limitName`.
+              overageCap:
+                type: integer
+                description: The customer's own cap on the overage, if `limitName` would allow the check without it.
               account:
                 description: The key's account, if `event` or `rateLimit` is the account's.
                 $ref: '#/components/schemas/KeyId'
@@ -16563,7 +16582,9 @@ components:
           type: object
           additionalProperties:
             type: integer
-          description: The units on each named meter. They are negative in a refund.
+          description: |
+            The units on each named meter. They are negative in a refund. Empty for denied checks, because the ledger
+            doesn't record what they asked for.
         scope:
           type: [string, 'null']
           description: |
@@ -16607,6 +16628,12 @@ components:
         nextCursor:
           type: [string, 'null']
           description: Pass it as `cursor` to get older checks. Null on the last page.
+        stoppedAt:
+          type: string
+          format: date-time
+          description: |
+            Present if the server ended the page early, to bound its work. It has searched back to the checks that were
+            recorded at this time, and `nextCursor` continues from there.
         detailsFrom:
           type: [string, 'null']
           format: date-time
@@ -17155,6 +17182,10 @@ components:
         resetsAt:
           $ref: '#/components/schemas/TimeOrNull'
           description: When the current window ends and the quota refills. Null if it never resets.
+        overageCap:
+          type: integer
+          description: The customer's own cap on the overage, if the quota would have more room without it.
+          format: int64
     HeaviestKey:
       type: object
       required: [keyId, name, used]

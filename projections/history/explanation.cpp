@@ -325,8 +325,8 @@ private:
                 meters.push_back(*amount);
             else if (meter.lists_any(question_.scopes))
                 meters.push_back({meter.name, demand.cost});
-            else if (is_spent(meter.name))
-                explanation_.spent_meters.push_back(meter.name);
+            else if (std::optional<ExplainedRule> spent = spent_quota_on(meter.name))
+                explanation_.spent_meters.push_back(std::move(*spent));
         }
         ExplainedRule rate{Outcome::rate_limited, RuleResult::passed, {}, {}};
         ExplainedRule quota{Outcome::quota_exceeded, RuleResult::passed, {}, {}};
@@ -348,14 +348,15 @@ private:
         add(std::move(quota));
     }
 
-    bool is_spent(const std::string& meter) const {
+    std::optional<ExplainedRule> spent_quota_on(const std::string& meter) const {
         const MeterAmounts one_unit{{meter, 1}};
-        bool denies = false;
+        std::optional<ExplainedRule> spent;
         terms().each_limit({.cost = 1, .meters = one_unit}, [&](const AppliedLimit& limit) {
-            if (limit.named && limit.named->meter == meter)
-                denies = denies || limit_described(limit).result == RuleResult::failed;
+            if (spent || !limit.named || limit.named->meter != meter) return;
+            ExplainedRule rule = limit_described(limit);
+            if (rule.result == RuleResult::failed) spent = std::move(rule);
         });
-        return denies;
+        return spent;
     }
 
     ExplainedRule limit_described(const AppliedLimit& limit) const {
@@ -372,6 +373,9 @@ private:
         const bool fits = std::cmp_greater_equal(standing.room(limit.overage()), limit.units);
         rule.result = fits ? RuleResult::passed : RuleResult::failed;
         rule.detail = std::to_string(standing.remaining(limit.overage()));
+        if (!fits && limit.named && limit.named->is_main &&
+            std::cmp_greater_equal(standing.room(limit.named->overage), limit.units))
+            rule.overage_cap = limit.overage();
         return rule;
     }
 

@@ -39,6 +39,8 @@ struct ExplainedRule {
     Doubt doubt = Doubt::none;
     std::string limit_name{}, meter{};  // of a named limit
     std::optional<std::uint32_t> remaining{};  // in a rate limit's window, if that is known
+    // The customer's own cap on the overage, if the quota would allow the check without it.
+    std::optional<std::uint64_t> overage_cap{};
 };
 
 // What the explained check counts, and what only a running node knows about it.
@@ -54,8 +56,8 @@ struct Explanation {
     Outcome code = Outcome::valid;     // of the first rule that failed
     std::vector<ExplainedRule> rules;  // all, in the order in which they are asked
     Doubt doubt = Doubt::none;         // why `code` may be wrong
-    // Meters that the check doesn't count on, and whose quota would deny one that does.
-    std::vector<std::string> spent_meters{};
+    // For each meter that the check doesn't count on, the quota that would deny one that does.
+    std::vector<ExplainedRule> spent_meters{};
 };
 
 // `detail` of what a rate window would have said: windows are counted in memory alone.

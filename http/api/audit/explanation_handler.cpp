@@ -142,6 +142,7 @@ void write_rules(JsonWriter& writer, const AdminDoor& door, const Explanation& e
         if (rule.limit != Limit::none) writer.field("limit", to_text(rule.limit));
         if (!rule.limit_name.empty())
             writer.field("limitName", rule.limit_name).field("meter", rule.meter);
+        if (rule.overage_cap) writer.field("overageCap", *rule.overage_cap);
         if (rule.rate_limit) write_rate_limit(writer.key("rateLimit"), rule.rate_limit);
         if (rule.remaining) writer.field("remaining", *rule.remaining);
         if (rule.quota) write_quota_limit(writer.key("quota"), rule.quota);
@@ -166,7 +167,11 @@ std::string document_of(const AdminDoor& door, const KeyId& key, const AsOf& as_
     if (explanation.doubt != Doubt::none) writer.field("unknown", to_text(explanation.doubt));
     if (!explanation.spent_meters.empty()) {
         writer.key("spentMeters").begin_array();
-        for (const std::string_view meter : explanation.spent_meters) writer.value(meter);
+        for (const ExplainedRule& spent : explanation.spent_meters) {
+            writer.begin_object().field("meter", spent.meter).field("limitName", spent.limit_name);
+            if (spent.overage_cap) writer.field("overageCap", *spent.overage_cap);
+            writer.end_object();
+        }
         writer.end_array();
     }
     write_rules(writer.key("rules"), door, explanation);

@@ -46,6 +46,10 @@ void write_refusing_quota(JsonWriter& writer, const RefusalCause& cause) {
     const QuotaStanding standing = standing_of(*quota, payer->use, now);
     writer.key("quota").begin_object().field("used", share.used).field("total", share.total);
     writer.field("remaining", standing.room(*quota));
+    // The customer's cap is the cause only if the seller's overage would still have room.
+    if (quota->is_main && quota->overage_in_force < quota->overage &&
+        standing.room(quota->overage) > 0)
+        writer.field("overageCap", quota->overage_in_force);
     writer.field("resetsAt", quota_resets_at(quota->allowance, standing.window, now)).end_object();
     if (!cause.heaviest) return;
     writer.key("heaviest").begin_object().field("keyId", to_text(cause.heaviest->key));

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <span>
 
 namespace keyledger { inline namespace tools {
@@ -91,7 +92,44 @@ std::string recent_denials_text(const JsonValue& explanation) {
     return text;
 }
 
-std::string explanation_text(const JsonValue& value) {
+// `quota` is a failed rule, or an item of `spentMeters`.
+std::string quota_cause_text(const JsonValue& quota) {
+    const std::string name = cell_text(quota.find("limitName"));
+    const JsonValue* const cap = quota.find("overageCap");
+    if (!cap) return "the customer's quota " + name + " has nothing left";
+    return "the customer's own cap allows an overage of only " + cell_text(cap) +
+           " on the quota " + name;
+}
+
+// Without a meter, the explained check may pass while all of the client's real checks get 429. The
+// spent meters then come first.
+enum class ExplanationLead : std::uint8_t { result, spent_meters };
+
+std::string explanation_summary(const JsonValue& value, ExplanationLead lead) {
+    const JsonValue* const decided = value.find("decidedBy");
+    const std::string code = cell_text(value.find("code"));
+    std::string result = code;
+    const bool is_said = !decided || decided->kind != JsonKind::string || decided->text == code;
+    if (!is_said) result += ", decided by " + cell_text(decided);
+    if (value.find("unknown")) result += " (unknown: " + cell_text(value.find("unknown")) + ")";
+    if (code == "valid") result += what_is_not_known(value.find("rules"));
+    // Any other denial comes before the quotas are asked.
+    if (code != "valid" && code != "rate_limited" && code != "quota_exceeded") return result;
+    for (const JsonValue& rule : items_at(value, "rules"))
+        if (code == "quota_exceeded" && rule.find("overageCap"))
+            result += ", because " + quota_cause_text(rule);
+    const bool meters_lead = lead == ExplanationLead::spent_meters && code == "valid";
+    std::string meters;
+    for (const JsonValue& spent : items_at(value, "spentMeters")) {
+        meters += meters_lead && meters.empty() ? "checks" : "\nChecks";
+        meters += " that use the meter " + cell_text(spent.find("meter")) +
+                  " are denied, because " + quota_cause_text(spent) + ".";
+    }
+    if (!meters_lead || meters.empty()) return result + meters;
+    return meters + "\nOther checks are " + result + ", as the table shows.";
+}
+
+std::string explanation_text(const JsonValue& value, ExplanationLead lead) {
     constexpr Column columns[] = {{"RULE", "rule"},
                                   {"RESULT", "result"},
                                   {"SEQ", "event.seq"},
@@ -111,17 +149,9 @@ std::string explanation_text(const JsonValue& value) {
         for (const JsonValue& rule : rules->items) table.rows.push_back(row_of(rule, columns));
     }
     drop_unused_columns(table, columns);
-    const JsonValue* const decided = value.find("decidedBy");
-    const std::string code = cell_text(value.find("code"));
-    std::string out =
-        cell_text(value.find("keyId")) + " at " + cell_text(value.find("at")) + ": " + code;
-    const bool is_said = !decided || decided->kind != JsonKind::string || decided->text == code;
-    if (!is_said) out += ", decided by " + cell_text(decided);
-    if (value.find("unknown")) out += " (unknown: " + cell_text(value.find("unknown")) + ")";
-    if (code == "valid") out += what_is_not_known(rules);
-    if (const JsonValue* const spent = value.find("spentMeters"))
-        out += "\nA quota is used up on: " + cell_text(spent) + ". Add --meter to include it.";
-    return out + recent_denials_text(value) + "\n\n" + table_text(table, 0);
+    return cell_text(value.find("keyId")) + " at " + cell_text(value.find("at")) + ": " +
+           explanation_summary(value, lead) + recent_denials_text(value) + "\n\n" +
+           table_text(table, 0);
 }
 
 // "Nobody" is true of a scope that was mistyped too. Says nothing where the caller may not look.
@@ -229,8 +259,10 @@ ExitCode explain_key(Api& api) {
     }
     const std::string path =
         "/v1/keys/" + url_encoded(api.line().arguments.front()) + "/explanation";
+    const ExplanationLead lead =
+        api.line().has("meter") ? ExplanationLead::result : ExplanationLead::spent_meters;
     return api.show(api.call("GET", path + query_text(parameters)), {"keyId", "code", "rules"},
-                    explanation_text);
+                    [lead](const JsonValue& value) { return explanation_text(value, lead); });
 }
 
 }}  // namespace keyledger::tools

@@ -87,10 +87,12 @@ export function Sentence({ of }: { of: RefusalCause }): ReactElement {
       ? text.causeUntil(of.count, moment(of.lastAt))
       : text.causeSince(of.count, moment(of.firstAt));
   }
+  const cap = of.quota?.overageCap;
   return (
     <>
       <strong>{lead}</strong> {fill(templateOf(of), partsOf(of))}
       {of.exceeded && ` ${text.namedSize}: ${of.exceeded}.`}
+      {!of.resolved && cap !== undefined && ` ${text.whyCapped(cap)}`}
       {of.by === 'plan' && !of.resolved && ` ${meterWords.withheld}.`}
       {of.keys > 1 && of.by !== 'account' && ` ${text.causeOtherKeys(of.keys - 1)}`}
     </>

@@ -94,12 +94,22 @@ export function Verdict({ path, brief }: { path: string; brief?: boolean }): Rea
   const denials = Object.entries(body.recentDenials ?? {}).map(
     ([code, checks]) => `${text.keyOutcomes[code] ?? code} (${number(checks)})`,
   );
+  // The tried check may pass while all of the client's real checks, which use a meter, are denied.
+  const spent = failed ? [] : (body.spentMeters ?? []);
+  const passes = spent.length > 0 ? text.whyOthersPass : text.whyPasses;
   return (
     <section aria-busy={busy}>
       <div role="status" className="banner">
-        <Icon name={failed || denials.length > 0 ? 'warn' : 'check'} />
+        <Icon name={failed || spent.length + denials.length > 0 ? 'warn' : 'check'} />
         <div>
-          <p>{failed ? text.whyRefused(nameOf(failed)) : text.whyPasses}</p>
+          {spent.map(({ meter, limitName, overageCap }) => (
+            <p key={meter}>
+              {text.whyMeterSpent(meter, limitName)}
+              {overageCap !== undefined && ` ${text.whyCapped(overageCap)}`}
+            </p>
+          ))}
+          <p>{failed ? text.whyRefused(nameOf(failed)) : passes}</p>
+          {failed?.overageCap !== undefined && <p>{text.whyCapped(failed.overageCap)}</p>}
           {failed && <Setting of={failed} />}
           {denials.length > 0 && <p>{text.whyRecently(list(denials))}</p>}
           <AccessNotes {...body} />

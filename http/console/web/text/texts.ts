@@ -630,7 +630,7 @@ export const text = {
     wrong_resource: t('wrong resource', 'otro recurso'),
     insufficient_scope: t('missing scope', 'falta un permiso'),
     rate_limited: t('too many requests', 'demasiadas solicitudes'),
-    quota_exceeded: t('quota used up', 'cuota agotada'),
+    quota_exceeded: t('quota exceeded', 'cuota superada'),
   } as Record<string, string>,
   dialogsRotateTitle: (name: string) => t(`Rotate ${name}`, `Rotar ${name}`),
   dialogsRotateHelp: t(
@@ -702,6 +702,20 @@ export const text = {
     'Such a check passes now, if it stays within the rate limits and the quota.',
     'Una consulta así se acepta ahora, si no supera los límites ni la cuota.',
   ),
+  whyOthersPass: t(
+    'Other checks pass now, if they stay within the rate limits and the quota.',
+    'Las demás consultas se aceptan ahora, si no superan los límites ni la cuota.',
+  ),
+  whyMeterSpent: (meter: string, quota: string) =>
+    t(
+      `Checks that use the meter ${meter} are denied: the quota ${quota} has nothing left.`,
+      `Las consultas que usan el medidor ${meter} se deniegan: la cuota ${quota} se agotó.`,
+    ),
+  whyCapped: (units: number) =>
+    t(
+      `The customer’s own cap allows an overage of only ${number(units)}.`,
+      `El tope del propio cliente solo permite un exceso de ${number(units)}.`,
+    ),
   whyRefused: (reason: string) =>
     t(`Such a check is denied now: ${reason}.`, `Una consulta así se deniega ahora: ${reason}.`),
   whyRecently: (causes: string) =>
