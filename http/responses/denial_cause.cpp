@@ -53,6 +53,15 @@ constexpr auto denial_rows = std::to_array<DenialRow>({
     {DenialKind::named_quota, "named_quota", Outcome::quota_exceeded,
      {"A quota of your account is used up: {0}",
       "Una cuota de su cuenta se agotó: {0}"}},
+    {DenialKind::key_quota_short, "key_quota_short", Outcome::quota_exceeded,
+     {"This request needs more than is left of this API key's quota",
+      "Esta solicitud necesita más de lo que queda de la cuota de esta API key"}},
+    {DenialKind::account_quota_short, "account_quota_short", Outcome::quota_exceeded,
+     {"This request needs more than is left of your account's quota",
+      "Esta solicitud necesita más de lo que queda de la cuota de su cuenta"}},
+    {DenialKind::named_quota_short, "named_quota_short", Outcome::quota_exceeded,
+     {"This request needs more than is left of a quota of your account: {0}",
+      "Esta solicitud necesita más de lo que queda de una cuota de su cuenta: {0}"}},
 });
 // clang-format on
 static_assert(has_row_for_each_value(denial_rows));

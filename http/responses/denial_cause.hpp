@@ -25,6 +25,10 @@ enum class DenialKind : std::uint8_t {
     account_rate,
     account_quota,
     named_quota,
+    // Units are left, but fewer than the check needs.
+    key_quota_short,
+    account_quota_short,
+    named_quota_short,
 };
 
 // nginx fails a request if the headers of its check exceed 4 kB.

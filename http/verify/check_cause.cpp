@@ -1,5 +1,6 @@
 #include "http/verify/check_cause.hpp"
 
+#include "http/verify/limit_headers.hpp"
 #include "ledger/values/scope.hpp"
 
 #include <algorithm>
@@ -58,7 +59,10 @@ std::optional<DenialCause> cause_of_scopes(const Check& check) {
 std::optional<DenialCause> cause_of_limit(const Check& check) {
     const Limit exceeded = exceeded_limit(check);
     if (exceeded == Limit::account_rate) return DenialCause{DenialKind::account_rate};
-    if (exceeded == Limit::account_quota) return DenialCause{DenialKind::account_quota};
+    const bool is_short = is_quota_short(check);
+    if (exceeded == Limit::quota && is_short) return DenialCause{DenialKind::key_quota_short};
+    if (exceeded == Limit::account_quota)
+        return DenialCause{is_short ? DenialKind::account_quota_short : DenialKind::account_quota};
     if (exceeded != Limit::named) return {};
     const auto limit = std::ranges::find_if(check.limits, [&](const CheckedLimit& one) {
         return one.named && one.named->name == check.exceeded_name;
@@ -69,7 +73,8 @@ std::optional<DenialCause> cause_of_limit(const Check& check) {
         if (!named || named->is_per_key) return {};
         return DenialCause{DenialKind::account_rate};
     }
-    DenialCause cause{DenialKind::named_quota, std::string(check.exceeded_name)};
+    DenialCause cause{is_short ? DenialKind::named_quota_short : DenialKind::named_quota,
+                      std::string(check.exceeded_name)};
     if (named && !is_built_in_meter(named->meter) && named->meter != named->name)
         cause.subject += " (" + named->meter + ")";
     return cause;

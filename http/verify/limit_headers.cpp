@@ -221,6 +221,14 @@ void append_limit_headers(std::string& headers, const Check& check) {
     headers += "\r\n";
 }
 
+bool is_quota_short(const Check& check) {
+    return std::ranges::any_of(check.limits, [&](const CheckedLimit& limit) {
+        if (!limit.quota || !is_exceeded(check, limit)) return false;
+        const std::int64_t room = room_after(check, limit);
+        return room > 0 && room < static_cast<std::int64_t>(limit.units);
+    });
+}
+
 std::optional<std::uint64_t> retry_after_seconds(const Check& check) {
     if (!check.state || exceeded_limit(check) == Limit::none) return 1;
     Timestamp latest = check.now;

@@ -18,4 +18,7 @@ void append_limit_headers(std::string& headers, const Check& check);
 // Seconds until every limit has room for a denied check. Nothing if one of them never will.
 std::optional<std::uint64_t> retry_after_seconds(const Check& check);
 
+// Whether the quota that denied the check has units left, but too few for it.
+bool is_quota_short(const Check& check);
+
 }}  // namespace keyledger::http

@@ -88,7 +88,7 @@ class Support(CustomerCase):
         page.get_by_role("button", name="Why?").click()
         expect(dialog).to_contain_text(sentence)
         dialog.get_by_text("Try a check against the rules").click()
-        expect(dialog).to_contain_text("Such a check is denied now: quota used up")
+        expect(dialog).to_contain_text("Such a check is denied now: quota exceeded")
         expect(dialog).not_to_contain_text("not_in_ledger")
         self.assert_presentable(page, "why", clicking("¿Por qué?"))
         dialog.get_by_role("button", name="Raise…").click()

@@ -54,7 +54,7 @@ class RecentChecks(CustomerCase):
         self.assertEqual(self.check(tokens[1]), "quota_exceeded")
         page = self.signed_in(f"#/customers/{account}")
         expect(rows_on(page)).to_have_count(10)
-        expect(rows_on(page).first).to_contain_text("<b>site</b>DeniedQuota used up")
+        expect(rows_on(page).first).to_contain_text("<b>site</b>DeniedQuota exceeded")
         expect(rows_on(page).nth(1)).to_contain_text("Charged49,989")
         facts = page.get_by_role("complementary")
         expect(facts).to_contain_text("Quota used up: checks that cost units are denied.")

@@ -139,7 +139,7 @@ export const en = {
       wrong_resource: 'outside what the key applies to',
       insufficient_scope: 'missing permission',
       rate_limited: 'too many requests',
-      quota_exceeded: 'quota used up',
+      quota_exceeded: 'quota exceeded',
     } as Record<string, string>,
   },
   quota,

@@ -138,7 +138,7 @@ export const es: typeof en = {
       wrong_resource: 'fuera del alcance de la clave',
       insufficient_scope: 'falta un permiso',
       rate_limited: 'demasiadas solicitudes',
-      quota_exceeded: 'cuota agotada',
+      quota_exceeded: 'cuota superada',
     },
   },
   quota,
