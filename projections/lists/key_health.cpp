@@ -7,7 +7,6 @@
 #include "projections/lists/key_filter.hpp"
 
 #include <algorithm>
-#include <limits>
 
 namespace keyledger { inline namespace projections {
 
@@ -92,7 +91,9 @@ bool HealthReader::has_changed_since_check(const ListedKey& key) const {
 
 namespace {
 
-bool was_refunded(const History& history, const KeyId& payer, Timestamp since, Timestamp now) {
+// `newest` is the last event that may be read.
+bool was_refunded(const History& history, const KeyId& payer, Timestamp since, Timestamp now,
+                  std::uint64_t newest) {
     constexpr std::chrono::minutes minute(1);
     const auto has_refunds_from = [&](Timestamp start) {
         return history.usage_of({&payer, 1}, start, now + minute).at(payer).refunded > 0;
@@ -102,18 +103,20 @@ bool was_refunded(const History& history, const KeyId& payer, Timestamp since, T
     if (has_refunds_from(start + minute)) return true;
     // Within the minute of `since`, only the events say what came first.
     constexpr std::size_t events_max = 64;
-    const std::vector<std::uint64_t> seqs = history.newest_key_events(
-        payer, std::numeric_limits<std::uint64_t>::max(), events_max, KeyEvents::with_uses);
-    for (auto seq = seqs.rbegin(); seq != seqs.rend(); ++seq) {
-        const std::optional<PastEvent> past = history.event(*seq);
-        if (!past || past->event.envelope.time < since) return false;
+    const std::uint64_t first = history.seq_at(since - Duration(1), newest).value_or(0) + 1;
+    const std::vector<std::uint64_t> seqs =
+        history.key_events(payer, first, events_max, KeyEvents::with_uses);
+    for (const std::uint64_t seq : seqs) {
+        const std::optional<PastEvent> past = history.event(seq);
+        if (!past || past->event.envelope.time >= start + minute) return false;
         const auto* used = std::get_if<KeysUsed>(&past->event.body);
         const auto is_refund = [&](const UseRow& row) {
             return row.key == payer && row.refunded > 0;
         };
         if (used && std::ranges::any_of(used->rows, is_refund)) return true;
     }
-    return false;
+    // The rest of a busy minute may hold the refund. If it doesn't, the next check is denied again.
+    return seqs.size() == events_max;
 }
 
 }  // namespace
@@ -129,7 +132,7 @@ bool HealthReader::was_refilled(const KeyState& payer, Timestamp since) const {
     if (has_new_window) return true;
     const std::optional<PastEvent> change = history_->event(std::max(payer.seq, payer.plan.seq));
     if (change && change->event.envelope.time >= since) return true;
-    return has_quota && was_refunded(*history_, payer.id, since, now_);
+    return has_quota && was_refunded(*history_, payer.id, since, now_, tables_.applied());
 }
 
 // Units that are left prove nothing by themselves, because the check may have cost more. Nearly
