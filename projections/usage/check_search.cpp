@@ -109,7 +109,8 @@ bool CheckSearch::step() {
     std::optional<std::uint64_t> seq = indexed_.last_in(rest_);
     if (!sources_.empty()) seq = std::max(seq.value_or(0), sources_.top().read_ahead.back());
     if (!seq) return false;
-    if (events_read_++ == events_max) {
+    if (events_read_++ == events_max || rows_read_ >= rows_max) {
+        stopped_at_ = reached_;
         next_ = CheckPosition{.seq = *seq};
         return false;
     }
@@ -156,10 +157,12 @@ bool CheckSearch::read(std::uint64_t seq) {
     has_failed_ = !past;
     if (!past) return false;
     const Event& event = past->event;
+    reached_ = event.envelope.time;
     if (const auto* gap = std::get_if<UsageGap>(&event.body); gap && gap->until >= since_)
         gaps_.push_back(*gap);
     const auto* used = std::get_if<KeysUsed>(&event.body);
     if (!used) return true;
+    rows_read_ += used->rows.size();
     std::vector<const UseRow*> rows;
     for (auto row = used->rows.rbegin(); row != used->rows.rend(); ++row)
         if (matches(*row, event)) rows.push_back(&*row);

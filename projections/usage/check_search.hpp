@@ -40,8 +40,9 @@ struct FoundCheck {
 // search reaches its last use, so idle keys cost no read. Works in short turns, on one thread.
 class CheckSearch {
 public:
-    // Bounds the work for one page. A search that needs more ends with a position to go on from.
-    static constexpr std::size_t events_max = 4096;
+    // These bound the work for one page. A search that needs more ends with a position to go on
+    // from. Rows count too, because an event holds those of all keys that were recorded together.
+    static constexpr std::size_t events_max = 4096, rows_max = 65536;
     // A check counts for the account that its key had at the time, unless it was recorded later
     // than this. Otherwise a key that has left would have to be read to the end of its history.
     static constexpr std::chrono::minutes lateness_max{10};
@@ -60,6 +61,8 @@ public:
     const std::vector<UsageGap>& gaps() const { return gaps_; }
     // Nothing on the last page.
     const std::optional<CheckPosition>& next() const { return next_; }
+    // If a bound has ended the page: when the oldest event that was read was recorded.
+    const std::optional<Timestamp>& stopped_at() const { return stopped_at_; }
     // Set if the page reaches back to checks that retention has removed.
     std::optional<Timestamp> details_from() const;
 
@@ -99,7 +102,9 @@ private:
     std::priority_queue<Source> sources_;
     IndexCursor indexed_;  // gaps, and the charges to an account itself
     std::map<KeyId, std::vector<Membership>> memberships_;  // of the opened keys
-    std::size_t events_read_ = 0;
+    std::size_t events_read_ = 0, rows_read_ = 0;
+    Timestamp reached_{};
+    std::optional<Timestamp> stopped_at_;
     std::vector<FoundCheck> checks_;
     std::vector<UsageGap> gaps_;
     std::optional<CheckPosition> next_;

@@ -73,6 +73,8 @@ std::string check_page_text(const CheckSearch& search, const Tables& tables) {
     for (const UsageGap& gap : search.gaps())
         writer.begin_object().field("from", gap.from).field("until", gap.until).end_object();
     writer.end_array();
+    if (const std::optional<Timestamp>& time = search.stopped_at())
+        writer.field("stoppedAt", *time);
     return list.finish_page(check_cursor_of(search.next()));
 }
 
@@ -87,7 +89,8 @@ boost::asio::awaitable<Handled> list_recent_checks(AdminDoor& door, Exchange& ex
                            .only_denied = query.boolean("denied").value_or(false)};
     if (query.has_faults()) co_return query.faults();
     if (page.position == 0) {
-        // Whoever asks has often just made a check, which this node may not have recorded yet.
+        // Checks are recorded in batches. Record the pending batch now, so that the first page
+        // includes a check that this node answered a moment ago.
         const std::function<bool()> is_recorded = door.sequencer().hurry_uses();
         co_await poll_until(is_recorded, std::chrono::seconds(1));
     }

@@ -235,7 +235,8 @@ ExitCode Api::walk_pages(const std::string& path, const Parameters& parameters,
 
 ExitCode Api::list(const std::string& path, const Parameters& parameters,
                    std::span<const Column> columns, const TakeItem& seen,
-                   const TakeItem& on_members, std::uint64_t default_limit) {
+                   const TakeItem& on_members, std::uint64_t default_limit,
+                   const std::function<bool()>& has_enough) {
     const std::optional<std::uint64_t> limit = limit_of(line_, default_limit);
     if (!limit) return fail("--limit: must be a whole number, at least 1", ExitCode::usage);
     if (prints_curl()) return print_curl(page_call(path, parameters, *limit, ""));
@@ -246,7 +247,7 @@ ExitCode Api::list(const std::string& path, const Parameters& parameters,
     };
     const auto print = [&](const std::vector<JsonValue>&) -> Called<ListStep> {
         TRY(check_written(printer.end_page()));
-        return ListStep::go_on;
+        return has_enough && has_enough() ? ListStep::stop : ListStep::go_on;
     };
     const Called<> walked = walk_list(path, parameters,
                                       {.on_page = print,

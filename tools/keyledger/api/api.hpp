@@ -84,9 +84,11 @@ public:
 
     static constexpr std::uint64_t no_limit = UINT64_MAX;
     // Shows the items of all pages, or as many as --limit says. `seen` gets each of them too.
+    // `has_enough` is asked after each page, and may end the list early if no other call follows.
     ExitCode list(const std::string& path, const Parameters& parameters,
                   std::span<const Column> columns, const TakeItem& seen = {},
-                  const TakeItem& on_members = {}, std::uint64_t default_limit = no_limit);
+                  const TakeItem& on_members = {}, std::uint64_t default_limit = no_limit,
+                  const std::function<bool()>& has_enough = {});
 
     // Says what went wrong on standard error, and what the program ends with. Where `names` says
     // nothing else, a fault of what a flag gave is named by the flag.

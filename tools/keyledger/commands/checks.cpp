@@ -4,6 +4,7 @@
 #include "tools/keyledger/api/customer_path.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -13,6 +14,9 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::uint64_t recent_checks_default = 50;
+// Without --since, a search for rare denials would read a key's whole history. It ends once the
+// server has cut so many pages short.
+constexpr std::size_t stopped_check_pages_max = 5;
 
 std::string check_result_cell(const JsonValue& check) {
     return cell_text(check.find(text_at(check, "kind") == "check" ? "outcome" : "kind"));
@@ -52,8 +56,17 @@ ExitCode list_checks_of(Api& api, const std::string& path) {
     const CommandLine& line = api.line();
     std::vector<std::string> remarks;
     bool has_more = false;
+    std::size_t stopped_pages = 0;
+    std::string stopped_at;
+    const auto has_searched_enough = [&] {
+        return line.has("denied") && !line.has("since") && stopped_pages >= stopped_check_pages_max;
+    };
     const auto note_what_is_missing = [&](const JsonValue& page) {
         has_more = !text_at(page, "nextCursor").empty();
+        if (time_at(page, "stoppedAt")) {
+            ++stopped_pages;
+            stopped_at = cell_text(page.find("stoppedAt"));
+        }
         for (const JsonValue& gap : items_at(page, "gaps")) {
             remarks.push_back("warning: checks from " + cell_text(gap.find("from")) + " to " +
                               cell_text(gap.find("until")) + " may be missing (UsageGap)");
@@ -65,11 +78,16 @@ ExitCode list_checks_of(Api& api, const std::string& path) {
     };
     std::span<const Column> columns = shown_check_columns;
     if (api.list_format() == OutputFormat::csv) columns = exported_check_columns;
-    const ExitCode listed = api.list(
-        path + "/checks", parameters_of(line, {{"denied", "denied"}, {"since", "since"}}), columns,
-        {}, note_what_is_missing, line.has("since") ? Api::no_limit : recent_checks_default);
-    if (listed == ExitCode::success && has_more)
+    const ExitCode listed =
+        api.list(path + "/checks", parameters_of(line, {{"denied", "denied"}, {"since", "since"}}),
+                 columns, {}, note_what_is_missing,
+                 line.has("since") ? Api::no_limit : recent_checks_default, has_searched_enough);
+    if (listed == ExitCode::success && has_searched_enough()) {
+        remarks.push_back("warning: the search stopped early, so denials before " + stopped_at +
+                          " are not shown; use --since with an earlier time to search further");
+    } else if (listed == ExitCode::success && has_more) {
         remarks.emplace_back("older checks are not shown; use a higher --limit to see more");
+    }
     for (const std::string& remark : remarks) api.fail(remark, ExitCode::success);
     return listed;
 }

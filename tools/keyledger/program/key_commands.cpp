@@ -433,7 +433,8 @@ constexpr CommandRow rows[] = {
      .about = "Shows the newest first, with charges and refunds. Identical checks that were\n"
               "recorded together share a line, whose cost is their sum. JSON and CSV have more\n"
               "fields than the table. With the ID of an account, it lists the checks of its keys.\n"
-              "It warns if checks may be missing, or were removed by the retention rule.\n"
+              "It warns if checks may be missing, or were removed by the retention rule. Without\n"
+              "--since, --denied stops early in a long history, and says how far it has searched.\n"
               "Needs the scopes events:read and keys:read.\n",
      .example = "keyledger keys checks key_01J00000000000000000000000\n"
                 "keyledger keys checks key_01J00000000000000000000000 --denied --since -1h\n",
