@@ -187,10 +187,15 @@ Service::Later Application::answer(const Request& request, Response& response) {
     }
     waiting.exchange.portal = waiting.routed.portal;
     waiting.exchange.trail.holds = waiting.routed.row ? HoldUses::always : HoldUses::of_bound_keys;
-    if (answer_now(waiting)) {
-        record(waiting.routed, waiting.exchange);
-        finish(waiting.exchange);
-        return {};
+    try {
+        if (answer_now(waiting)) {
+            record(waiting.routed, waiting.exchange);
+            finish(waiting.exchange);
+            return {};
+        }
+    } catch (const std::exception&) {
+        append_common_headers(waiting.exchange);  // as in answer_later()
+        throw;
     }
     return answer_later(std::move(waiting));
 }
@@ -273,6 +278,7 @@ asio::awaitable<void> Application::answer_later(Waiting waiting) {
     } catch (const std::exception& failure) {
         describe_interruption(now, failure);
         record(routed, now);
+        append_common_headers(now);  // the 500 and its log line take the request ID from them
         throw;
     }
     record(routed, now);

@@ -10,6 +10,8 @@
 #include "http/wire/media_type.hpp"
 #include "ledger/base/text.hpp"
 
+#include <exception>
+
 namespace keyledger { inline namespace http {
 namespace {
 
@@ -95,9 +97,14 @@ Service::Later EdgeApplication::answer(const Request& request, Response& respons
             return later;
         }
     }
-    if (answer_now(waiting)) {
-        finish_at_edge(waiting.routed, waiting.exchange);
-        return {};
+    try {
+        if (answer_now(waiting)) {
+            finish_at_edge(waiting.routed, waiting.exchange);
+            return {};
+        }
+    } catch (const std::exception&) {
+        append_common_headers(waiting.exchange);  // the 500 and its log line need the request ID
+        throw;
     }
     ++waiting_;
     waiting.counted.reset(&waiting_);
@@ -157,26 +164,32 @@ asio::awaitable<void> EdgeApplication::answer_later(Waiting waiting) {
     const CheckStopwatch stopwatch(routed.kind == Routed::Kind::data &&
                                    routed.data != DataRoute::errors);
     Exchange& now = waiting.exchange;
-    if (!edge_.standing().is_admitted) co_await edge_.wait_for_first_lease();
-    const bool is_reached = co_await reach(now);
-    if (!is_reached) co_return finish_at_edge(routed, now);
-    if (!edge_.standing().may_check()) {
-        answer_unavailable(now, ApiError::stale);
-    } else if (now.request.body_discarded && body_bytes_max(routed, now.request) > 0) {
-        // The caller's key has arrived since its body was thrown away.
-        answer_unavailable(now, ApiError::unavailable);
-    } else if (is_billing(routed)) {
-        now.captures = routed.captures;
-        adopt_trace_id(now);
-        const auto address = edge_.trust().client_address(now.request, CallerKey::none);
-        co_await pass_charge(edge_.upstream(), edge_.authenticator(), edge_.tables(), address, now);
-    } else if (routed.data == DataRoute::errors) {
-        edge_.data().answer_now(routed.data, routed.rest, now, waiting.progress);
-    } else {
-        co_await edge_.data().answer(routed.data, routed.rest, now, waiting.progress);
-        if (waiting.progress.charge) co_await DataPlane::deliver(now, waiting.progress);
+    try {
+        if (!edge_.standing().is_admitted) co_await edge_.wait_for_first_lease();
+        const bool is_reached = co_await reach(now);
+        if (!is_reached) co_return finish_at_edge(routed, now);
+        if (!edge_.standing().may_check()) {
+            answer_unavailable(now, ApiError::stale);
+        } else if (now.request.body_discarded && body_bytes_max(routed, now.request) > 0) {
+            // The caller's key has arrived since its body was thrown away.
+            answer_unavailable(now, ApiError::unavailable);
+        } else if (is_billing(routed)) {
+            now.captures = routed.captures;
+            adopt_trace_id(now);
+            const auto address = edge_.trust().client_address(now.request, CallerKey::none);
+            co_await pass_charge(edge_.upstream(), edge_.authenticator(), edge_.tables(), address,
+                                 now);
+        } else if (routed.data == DataRoute::errors) {
+            edge_.data().answer_now(routed.data, routed.rest, now, waiting.progress);
+        } else {
+            co_await edge_.data().answer(routed.data, routed.rest, now, waiting.progress);
+            if (waiting.progress.charge) co_await DataPlane::deliver(now, waiting.progress);
+        }
+        finish_at_edge(routed, now);
+    } catch (const std::exception&) {
+        append_common_headers(now);  // as in answer()
+        throw;
     }
-    finish_at_edge(routed, now);
 }
 
 void EdgeApplication::wait_until_idle() const {

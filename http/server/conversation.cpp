@@ -5,6 +5,7 @@
 #include <spdlog/spdlog.h>
 
 #include <exception>
+#include <string>
 
 namespace keyledger { inline namespace http {
 
@@ -16,6 +17,16 @@ constexpr std::string_view internal_error_body =
 
 bool has_stream(const Response& response) {
     return response.stream != nullptr;
+}
+
+// Empty if the service has set none.
+std::string_view request_id_in(const Response& response) {
+    constexpr std::string_view start = "X-Request-Id: ";
+    const std::string_view headers = response.headers;
+    const std::size_t at = headers.find(start);
+    if (at == std::string_view::npos) return {};
+    const std::string_view rest = headers.substr(at + start.size());
+    return rest.substr(0, rest.find('\r'));
 }
 
 }  // namespace
@@ -108,6 +119,11 @@ Conversation::Step Conversation::answered(std::exception_ptr failure, Serving se
 
 // Appends the answer to the request that is complete, or its head if it is a stream.
 Conversation::Step Conversation::give_answer() {
+    // The path stays out of the log, because it can name a person, whom an erasure would miss.
+    if (response_.status == 500) [[unlikely]] {
+        log_.error("request_failed request_id=\"{}\" method={}", request_id_in(response_),
+                   reader_.request().method_text);
+    }
     form_.head = reader_.request().method == Method::head;
     form_.http_1_0 = reader_.http_1_0();
     form_.close = response_.close || !reader_.keep_alive() || serving_ == Serving::ending ||
@@ -158,12 +174,14 @@ Conversation::Step Conversation::answer_fault(TransportFault fault) {
 
 // What stands in the output of an answer that was not finished is taken back.
 Conversation::Step Conversation::fail(const char* what) {
-    log_.error("request_handler_failed error=\"{}\"", what);
+    const std::string request_id(request_id_in(response_));
+    log_.error("request_handler_failed error=\"{}\" request_id=\"{}\"", what, request_id);
     release_body();
     output_.resize(whole_answers_);
     response_.clear();
     response_.status = 500;
     response_.content_type = "application/problem+json";
+    if (!request_id.empty()) response_.headers = "X-Request-Id: " + request_id + "\r\n";
     response_.body = internal_error_body;
     form_ = {.head = reader_.request().method == Method::head,
              .http_1_0 = reader_.http_1_0(),
