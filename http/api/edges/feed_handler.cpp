@@ -191,7 +191,6 @@ boost::asio::awaitable<void> FeedHandler::feed(Exchange& exchange) {
     Response& response = exchange.response;
     response.content_type = "application/octet-stream";
     append_header(response.headers, "Cache-Control", "no-store");
-    append_header(response.headers, "X-Accel-Buffering", "no");  // or nginx would hold batches back
     response.stream = std::make_shared<FeedStream>(door_, signal_, source_, std::move(request));
 }
 
