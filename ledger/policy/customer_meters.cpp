@@ -380,16 +380,19 @@ std::uint64_t CustomerMeters::refund(std::string_view name, std::uint64_t units,
             narrow(start_at(quota, time), Timestamp(end));
         }
     }
-    // Nor must those of an earlier plan.
-    TermsSpan span = check && may_read_ ? terms_span_of(given_, customer_, *check) : TermsSpan{};
-    question.since = std::max(question.since, span.first);
+    // Nor must those of an earlier plan. Those of a later plan stand in for no check at all.
+    TermsSpan span =
+        check && may_read_ ? terms_span_of(given_, customer_, {.time = check->time}) : TermsSpan{};
+    if (check && !check->is_recorded) question.since = std::max(question.since, span.first);
+    question.filter.until = std::min(question.filter.until, span.last);
     UnitsAnswer found = ask(name, question);
     // A receipt has its node's time, and the leader may have counted across a window's end.
     if (check && !check->is_recorded && !found.is_unread && found.units < units) {
         constexpr std::chrono::seconds skew(2);
         span = with_moment_of_change(span, check->time, given_.now).value_or(span);
         question.since = std::max(std::min(question.since, check->time - skew), span.first);
-        question.filter.until = std::max(question.filter.until, check->time + skew);
+        question.filter.until =
+            std::min(std::max(question.filter.until, check->time + skew), span.last);
         question.cuts.push_back(check->time + skew + Duration(1));
         found = ask(name, question);
     }
@@ -400,6 +403,7 @@ std::uint64_t CustomerMeters::refund(std::string_view name, std::uint64_t units,
         changes.add(*lot, std::min(left, lot->units), std::nullopt);
         left = less_or_zero(left, lot->units);
     }
+    const std::uint64_t spent = meter.main() ? meter.main()->spent() : 0;
     for (const PaidUnits& change : changes.all) {
         // Without a quota, `checks` is on a statement only for what an earlier quota has billed.
         if (name == checks_meter && !meter.main() && change.from_plan != 0) return 0;
@@ -408,7 +412,36 @@ std::uint64_t CustomerMeters::refund(std::string_view name, std::uint64_t units,
             add_to_count(meter.balance.credits, -change.from_credits);
     }
     pay(meter);
+    if (meter.main() && span.last != Timestamp::max())
+        return_credits(meter, less_or_zero(spent, meter.main()->spent()), span.last + Duration(1));
     return units - left;
+}
+
+// A refund of an earlier plan's units has `freed` some of the limit. That pays for the newest units
+// that took credits since then, which they wouldn't have needed without the refunded check.
+void CustomerMeters::return_credits(Open& meter, std::uint64_t freed, Timestamp since) {
+    MeterCount& main = *meter.main();
+    const QuotaLimit& quota = meter.quotas[0]->allowance;
+    const std::uint64_t units =
+        std::min({freed, main.from_credits, less_or_zero(quota.limit, main.spent())});
+    if (units == 0 || main.awaits_recount) return;
+    const UnitsQuestion question{.key = {},
+                                 .since = std::max(since, start_at(quota, given_.now)),
+                                 .enough = units,
+                                 .asked = UnitsAsked::lots,
+                                 .filter = {.paid = Paid::credits},
+                                 .cuts = cuts_of(meter)};
+    const UnitsAnswer found = ask(meter.balance.meter, question);
+    LotChanges changes(question.cuts, found, given_.now);
+    std::uint64_t left = units;
+    for (auto lot = found.lots.all().rbegin(); lot != found.lots.all().rend() && left > 0; ++lot) {
+        if (!question.filter.matches(*lot)) continue;
+        changes.add(*lot, std::min(left, lot->units), Paid::plan);
+        left = less_or_zero(left, lot->units);
+    }
+    meter.changes.insert(meter.changes.end(), changes.all.begin(), changes.all.end());
+    main.from_credits -= units - left;
+    add_to_count(meter.balance.credits, units - left);
 }
 
 void CustomerMeters::follow_refund(std::span<const Draft> events) {

@@ -31,8 +31,8 @@ public:
     // customer's `own` row. Rows come in the order of their time. `then` is the customer before
     // their next plan, if that has started since.
     void spend(const UseRow& of_key, bool is_free, UseRow& own, const KeyState* then = nullptr);
-    // Takes back up to that many of the newest units, or of those in the windows and period of a
-    // check, and returns how many.
+    // Takes back up to that many of the newest units, or of those in the windows, period and terms
+    // of a check, and returns how many.
     std::uint64_t refund(std::string_view name, std::uint64_t units,
                          const std::optional<ShownCheck>& check);
     // Takes note of the refund of `cost` that a Settlement has put into these events.
@@ -75,6 +75,7 @@ private:
     std::uint64_t& spent_in_ended(Open& meter, std::int64_t window, Timestamp time);
     void take_back(Open& meter, const PaidUnits& refunded);
     void pay(Open& meter);
+    void return_credits(Open& meter, std::uint64_t freed, Timestamp since);
 
     const Circumstances& given_;
     const KeyState& customer_;
