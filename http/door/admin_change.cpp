@@ -42,6 +42,7 @@ boost::asio::awaitable<Handled> submit_change(AdminDoor& door, Exchange& exchang
         ChangeOrProblem change = handler();
         if (!change) co_return change.error();
         if (change->prepare) co_await change->prepare();
+        if (change->amend) change->amend(change->command);
         const auto revision = required_revision(exchange.request, *change);
         auto submitting = door.submit(exchange, caller, std::move(change->command),
                                       std::move(change->remarks), revision);

@@ -44,6 +44,7 @@ struct AdminChange {
     std::optional<std::uint64_t> current_revision{};
     IfStale if_stale = IfStale::refuse;
     std::function<boost::asio::awaitable<void>()> prepare{};  // runs before the submission
+    std::function<void(Command&)> amend{};                    // adds what `prepare` has found
     ChangeAnswer answer{};
 };
 

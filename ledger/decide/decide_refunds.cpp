@@ -257,6 +257,23 @@ bool was_customer_at(const KeyState& payer, Timestamp time) {
     return payer.is_customer() && time > payer.settings.customer_since;
 }
 
+// Whether the customer has that many recorded units up to the check, in its window and since a
+// change of their terms. Their quota may lack these for good: a node that was cut off across the
+// change has answered under the former terms, which may have had no quota to count them.
+bool is_billed_since_change(const Circumstances& given, const KeyState& payer, std::uint64_t units,
+                            const ShownCheck& check) {
+    if (!states_split(given, &payer) || !payer.quota()) return false;
+    const Timestamp change = terms_span_of(given, payer, check).first;
+    if (change == Timestamp{}) return false;
+    const Timestamp window = window_start(given, payer, *payer.quota(), check.time);
+    const UnitsQuestion question{.key = payer.id,
+                                 .since = std::max({change, window, earliest_row_of(check.time)}),
+                                 .enough = units,
+                                 .asked = UnitsAsked::lots,
+                                 .filter = {.until = check.time}};
+    return given.state.history().units(question).units == units;
+}
+
 // Takes the units of a check at `time` off the payer's bill. The quota gets them back only while it
 // still counts in that check's window, because a later one would then allow more than its limit.
 Result<UseRow> taken_back_row(const Circumstances& given, const KeyState& payer,
@@ -273,7 +290,8 @@ Result<UseRow> taken_back_row(const Circumstances& given, const KeyState& payer,
     // that was set after the check counts it only if it is a customer's.
     if (!check.is_recorded && window >= use.quota_window && row.refunded < counted &&
         (was_customer_at(payer, check.time) ||
-         given.state.history().quota_at(payer.id, check.time)))
+         given.state.history().quota_at(payer.id, check.time)) &&
+        !is_billed_since_change(given, payer, units, check))
         return Rejection{Refusal::check_not_recorded};
     extend_refund(row, units);
     return row;

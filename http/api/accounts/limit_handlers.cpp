@@ -9,9 +9,12 @@
 #include "ledger/base/sha256.hpp"
 #include "ledger/policy/terms_span.hpp"
 #include "ledger/rules/meter_quota.hpp"
+#include "ledger/rules/node_formats.hpp"
 #include "ledger/rules/quota.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/tables/balance_watch.hpp"
+#include "projections/usage/daily_feed.hpp"
+#include "projections/usage/unit_tally.hpp"
 #include "projections/usage/units_reading.hpp"
 #include "replication/async/poll_until.hpp"
 
@@ -25,6 +28,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -110,6 +114,16 @@ Timestamp start_of_terms(const AdminDoor& door, const KeyState& customer, Timest
     return terms_span_at(customer, reading.answer().changes, time).first;
 }
 
+// Whether no other node, and no light edge, answers the checks of the workspace.
+bool answers_checks_alone(const Tables& tables, std::string_view workspace) {
+    const auto state = tables.state();
+    if (nodes_with_ledger(*state->formats, *state->nodes).size() > 1) return false;
+    return std::ranges::none_of(state->edges->running, [&](const auto& edge) {
+        const EdgeGroup* group = state->edges->find_group(edge.second.group);
+        return group && group->has_workspace(workspace);
+    });
+}
+
 // Checks without a quota, or from a lease or an overdraft, are recorded after their response. A
 // refund for failed work can overtake them, and would then find nothing to give back, or only the
 // units of the customer's previous plan.
@@ -125,8 +139,8 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door,
     const Timestamp time = check ? check->time : door.now();
     std::optional<Timestamp> since;
     const std::function<bool()> is_flushed = door.sequencer().hurry_uses();
-    // A refund without a receipt may well be meant for an earlier plan's units. Unless the change
-    // is recent, it waits for the present plan's only until this node has recorded its checks.
+    // A refund without a receipt may well be meant for an earlier plan's units. If the change isn't
+    // recent and only this node can have checks, it waits just until these are recorded.
     bool takes_older_units = false;
     const auto look = [&] {
         if (!since)
@@ -141,7 +155,8 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door,
         if (late.questions.empty()) co_return;
         if (late.is_counted) co_await door.history_thread().once(look);
         if (is_recorded) co_return;
-        if (!check && !takes_older_units && since > Timestamp{} && time > *since + recent_terms) {
+        if (!check && !takes_older_units && since > Timestamp{} && time > *since + recent_terms &&
+            late.customer && answers_checks_alone(door.tables(), late.customer->workspace)) {
             co_await poll_until(is_flushed, late_checks_poll);
             takes_older_units = is_flushed();
             continue;
@@ -149,6 +164,76 @@ asio::awaitable<void> wait_for_late_checks(const AdminDoor& door,
         pause.expires_after(late_checks_poll);
         co_await pause.async_wait(asio::use_awaitable);
     }
+}
+
+// The key's customer, if they or their plan have changed since the check's quarter of an hour
+// began. No row of checks begins earlier.
+std::optional<KeyState> customer_changed_near(const AdminDoor& door, const KeyId& id,
+                                              Timestamp check) {
+    std::optional<KeyState> payer;
+    {
+        const ReadGuard reading = door.tables().read();
+        const KeyEntry* key = door.tables().find_key(id);
+        const std::optional<KeyId> account = key ? key->state().settings.account : std::nullopt;
+        if (const KeyEntry* holder = account ? door.tables().find_key(*account) : nullptr)
+            payer = holder->state();
+    }
+    if (!payer || !payer->is_customer() || !may_have_changed_terms(*payer)) return {};
+    const auto newest = door.history().event(std::max(payer->seq, payer->plan.seq));
+    if (!newest || newest->event.envelope.time < time_of_use({}, check)) return {};
+    return payer;
+}
+
+// A node that hasn't heard of a change of terms folds the checks on both sides of it into one row,
+// which is billed at its first check. Returns that time if such a row holds the receipt's check,
+// and no row of the later terms may. It reads the history.
+std::optional<Timestamp> billed_before_change(const AdminDoor& door, const KeyState& customer,
+                                              const RefundKey& refund) {
+    const Timestamp check = refund.receipt->time, change = start_of_terms(door, customer, check);
+    if (change <= time_of_use({}, check)) return {};
+    // A check that the leader has decided has the leader's time, and its receipt that of its node.
+    constexpr Duration skew = std::chrono::seconds(2);
+    const LogBefore past(door.history().log(), door.tables(), door.tables().applied() + 1);
+    std::optional<Timestamp> billed_at;
+    past.each_event(refund.key, {past.seq_from(check - skew), past.end}, [&](const Event& event) {
+        const auto* used = std::get_if<KeysUsed>(&event.body);
+        if (!used) return true;
+        const Duration slack = used->flush.number == 0 ? skew : Duration{};
+        for (const UseRow& row : used->rows) {
+            if (row.key != refund.key || !row.is_valid_check() || row.cost < refund.cost ||
+                check < row.first - slack || check > row.last + slack)
+                continue;
+            if (row.first >= change) {
+                billed_at.reset();
+                return false;
+            }
+            if (row.last >= change) billed_at = row.first;
+        }
+        return true;
+    });
+    return billed_at;
+}
+
+struct ReceiptRefund {
+    ReceiptRefund(PendingRefunds& pending, const RefundKey& refund)
+        : command(refund), ticket(pending, refund) {}
+
+    RefundKey command;
+    PendingRefunds::Ticket ticket;
+};
+
+// Dates the refund's check as it was billed, or else waits for it to be recorded.
+asio::awaitable<void> prepare_receipt_refund(const AdminDoor& door,
+                                             std::shared_ptr<ReceiptRefund> refund) {
+    RefundKey& command = refund->command;
+    const auto customer = customer_changed_near(door, command.key, command.receipt->time);
+    std::optional<Timestamp> billed_at;
+    const auto look = [&] { billed_at = billed_before_change(door, *customer, command); };
+    if (customer) co_await door.history_thread().once(look);
+    if (billed_at)
+        command.receipt->time = *billed_at;
+    else
+        co_await wait_for_late_checks(door, refund->ticket);
 }
 
 bool is_free_key(const Tables& tables, const KeyId& id) {
@@ -330,8 +415,9 @@ ChangeOrProblem refund_by_receipt(AdminDoor& door, PendingRefunds& pending, cons
     exchange.idempotency = Idempotency{.slot = slot};
     if (receipt->keyed || door.history().log().row(Family::idempotency, ledger::view_of(slot)))
         return change;
-    const auto ticket = std::make_shared<PendingRefunds::Ticket>(pending, refund);
-    change.prepare = [&door, ticket] { return wait_for_late_checks(door, *ticket); };
+    const auto prepared = std::make_shared<ReceiptRefund>(pending, refund);
+    change.prepare = [&door, prepared] { return prepare_receipt_refund(door, prepared); };
+    change.amend = [prepared](Command& command) { command = prepared->command; };
     return change;
 }
 
