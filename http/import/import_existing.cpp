@@ -81,6 +81,17 @@ std::vector<std::size_t> existing_of(ApiCalls& api, const std::vector<std::strin
     return places;
 }
 
+std::map<std::size_t, bool> existing_by_workspace(ApiCalls& api,
+                                                  const std::vector<std::string>& digests,
+                                                  const std::string& workspace) {
+    std::map<std::size_t, bool> places;
+    const auto take = [&](std::size_t place, const JsonValue&, const JsonValue& key) {
+        places[place] = text_at(key, "workspace") == workspace;
+    };
+    if (!find_keys_of_digests(api, digests, take)) places.clear();
+    return places;
+}
+
 std::optional<std::multimap<std::uint64_t, std::string>> ended_keys_that_work(
     ApiCalls& api, const ImportPlan& plan) {
     std::multimap<std::uint64_t, std::string> working;

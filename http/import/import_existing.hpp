@@ -21,6 +21,11 @@ std::vector<std::size_t> existing_in(const HttpAnswer& answer);
 // the server can't be asked: that wants the scope keys:read, and sees what the caller may see.
 std::vector<std::size_t> existing_of(ApiCalls& api, const std::vector<std::string>& digests);
 
+// The same places, and whether each key belongs to `workspace`.
+std::map<std::size_t, bool> existing_by_workspace(ApiCalls& api,
+                                                  const std::vector<std::string>& digests,
+                                                  const std::string& workspace);
+
 // The IDs of keys that the file marks as ended, but the server doesn't, by their lines. Nothing if
 // the server can't be asked.
 std::optional<std::multimap<std::uint64_t, std::string>> ended_keys_that_work(

@@ -193,6 +193,7 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
      " workspace)",
      "tiene varios valores, por lo que una API aceptaría las claves de otra (importe cada una "
      "en su propio espacio)"},
+    {"of the consumer {}", "del consumidor {}"},
     {"is not understood without --customers", "no se entiende sin --customers"},
     {"can't be imported as it is (", "no se puede importar tal cual ("},
     {"is not understood, and could end or restrict a key",
@@ -275,7 +276,14 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
     {"new customers: {#}", "clientes nuevos: {}"},
     {", on the default plan {}", ", con el plan predeterminado {}"},
     {"unless the file names one", "salvo que el archivo indique otro"},
+    {"keys that will be skipped because another workspace has their tokens: {#}",
+     "claves que se omitirán porque otro espacio de trabajo tiene sus tokens: {}"},
+    {"keys that will be skipped because their tokens are in use: {#}",
+     "claves que se omitirán porque sus tokens ya están en uso: {}"},
     // Other systems
+    {"this group would become the same scope as the one in line {#}; rename one of them",
+     "este grupo se convertiría en el mismo permiso que el de la línea {}; cambie el nombre de uno "
+     "de ellos"},
     {"is read as keys of", "se lee como claves de"},
     {"permissions, rate limits and allowed addresses from its other tables are imported only if"
      " your export joins them",

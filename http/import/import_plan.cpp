@@ -161,6 +161,14 @@ std::optional<std::uint64_t> ImportPlan::add_customer(std::string_view owner, st
     return first == hash(json) || json == "{}" ? std::nullopt : std::optional(first_line);
 }
 
+std::optional<std::uint64_t> ImportPlan::add_group(std::string_view group, std::string_view scope,
+                                                   std::uint64_t line) {
+    const std::hash<std::string_view> hash;
+    const auto& [first, first_line] =
+        groups_.try_emplace(hash(scope), hash(group), line).first->second;
+    return first == hash(group) ? std::nullopt : std::optional(first_line);
+}
+
 std::set<std::string> ImportPlan::notices() const {
     std::set<std::string> all = notices_;
     const bool has_owners = std::ranges::any_of(columns_, [](const ImportColumn& column) {
@@ -202,6 +210,7 @@ std::string ImportPlan::stopping_columns() const {
     for (const ImportColumn& column : columns_) {
         if (column.stops_at == 0) continue;
         text += "column " + log_value(column.name);
+        if (!column.consumer.empty()) text += " of the consumer " + log_value(column.consumer);
         if (column.use.kind == ColumnKind::group) {
             text +=
                 " has several values, so one API would accept the keys of another (import "

@@ -66,6 +66,7 @@ struct ImportColumn {
     // In a column such as `enabled` or `status`:
     std::uint64_t empty_at = 0;  // the first line of an imported key that has no value
     bool needs_value = false;    // other rows show that an empty cell isn't how it marks good keys
+    std::string consumer = {};   // of Kong, in line `stops_at`
 };
 
 // A row that is left out because its key has ended.
@@ -112,6 +113,9 @@ public:
     // An owner's first row describes the customer. Returns its line if this one says otherwise.
     std::optional<std::uint64_t> add_customer(std::string_view owner, std::string_view json,
                                               std::uint64_t line);
+    // Returns the line of another group that has already become this scope.
+    std::optional<std::uint64_t> add_group(std::string_view group, std::string_view scope,
+                                           std::uint64_t line);
     const std::map<std::size_t, EndedRow>& ended() const { return ended_; }
     std::size_t noted_rows() const { return working_.size() + ended_.size(); }
 
@@ -142,6 +146,7 @@ private:
     std::deque<std::size_t> working_;
     std::map<std::size_t, EndedRow> ended_;
     std::map<std::size_t, std::pair<std::size_t, std::uint64_t>> customers_;  // with the first line
+    std::map<std::size_t, std::pair<std::size_t, std::uint64_t>> groups_;     // by their scopes
 };
 
 }}  // namespace keyledger::http

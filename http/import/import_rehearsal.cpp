@@ -14,15 +14,18 @@ std::optional<HttpAnswer> ImportRehearsal::ask(ImportBatch& batch) {
     std::iota(batch.left.begin(), batch.left.end(), std::size_t{0});
     erase_at(batch.left, repeated_in(digests_left(batch)));
     HttpAnswer answer;
-    // Keys that exist join nobody, and whether they stop the import depends on when it runs.
-    for (const bool is_first : {true, false}) {
-        if (!is_first) erase_at(batch.left, existing_of(api_, digests_left(batch)));
+    for (bool is_first = true;; is_first = false) {
         if (batch.left.empty()) return {};
         const HttpCall call = import_call(options_, batch);
         answer = api_.ask(call);
         if (answer.status == 429 || answer.status == 503) answer = api_.ask_patiently(call);
         if (take(answer, batch.left.size())) return {};
-        if (existing_in(answer).empty()) break;
+        const std::vector<std::size_t> existing = existing_in(answer);
+        if (existing.empty() || existing.back() >= batch.left.size()) break;
+        if (is_first && leave_out_visible_keys(batch)) continue;
+        if (!options_.skips_existing) break;
+        skipped_unseen_ += existing.size();
+        erase_at(batch.left, existing);
     }
     has_stopped_ = true;
     // A server without dry runs has no customers either.
@@ -30,6 +33,19 @@ std::optional<HttpAnswer> ImportRehearsal::ask(ImportBatch& batch) {
         answer.status == 400 && answer.body.find("\"/dryRun\"") != std::string::npos;
     if (is_old && !options_.choices.brings_customers) return {};
     return answer;
+}
+
+// The workspace's own keys join nobody, and may come from an earlier run of this import, which the
+// server would recognize. A key of another workspace always stops it, unless it skips such keys.
+bool ImportRehearsal::leave_out_visible_keys(ImportBatch& batch) {
+    std::vector<std::size_t> places;
+    for (const auto& [place, is_own] :
+         existing_by_workspace(api_, digests_left(batch), options_.workspace)) {
+        if (is_own || options_.skips_existing) places.push_back(place);
+        if (!is_own && options_.skips_existing) ++skipped_elsewhere_;
+    }
+    erase_at(batch.left, places);
+    return !places.empty();
 }
 
 bool ImportRehearsal::take(const HttpAnswer& answer, std::size_t keys) {
@@ -50,11 +66,20 @@ bool ImportRehearsal::concerns_customers(const HttpAnswer& refusal) const {
 }
 
 std::vector<std::string> ImportRehearsal::notices() const {
+    if (has_stopped_) return {};
+    std::vector<std::string> all;
+    if (skipped_elsewhere_ > 0) {
+        all.push_back("keys that will be skipped because another workspace has their tokens: " +
+                      grouped(skipped_elsewhere_));
+    }
+    if (skipped_unseen_ > 0) {
+        all.push_back("keys that will be skipped because their tokens are in use: " +
+                      grouped(skipped_unseen_));
+    }
     const bool brings_customers = options_.choices.brings_customers;
-    if (has_stopped_ || (keys_of_customers_ == 0 && default_plan_.empty() && !brings_customers))
-        return {};
-    std::vector<std::string> all{"keys that will belong to a customer: " +
-                                 grouped(keys_of_customers_) + " of " + grouped(keys_)};
+    if (keys_of_customers_ == 0 && default_plan_.empty() && !brings_customers) return all;
+    all.push_back("keys that will belong to a customer: " + grouped(keys_of_customers_) + " of " +
+                  grouped(keys_));
     if (new_customers_.empty()) return all;
     all.push_back("new customers: " + grouped(new_customers_.size()));
     if (default_plan_.empty()) return all;

@@ -29,6 +29,8 @@ public:
     std::vector<std::string> notices() const;
 
 private:
+    // False if it has left out none.
+    bool leave_out_visible_keys(ImportBatch& batch);
     bool take(const HttpAnswer& answer, std::size_t keys);
 
     ApiCalls& api_;
@@ -36,6 +38,8 @@ private:
     bool has_stopped_ = false;
     std::unordered_set<std::size_t> new_customers_;  // by the hash of the owner
     std::uint64_t keys_ = 0, keys_of_customers_ = 0;
+    std::uint64_t skipped_elsewhere_ = 0;
+    std::uint64_t skipped_unseen_ = 0;  // the caller may not read the keys that have their tokens
     std::string default_plan_;
 };
 

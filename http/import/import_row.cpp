@@ -121,6 +121,7 @@ public:
         : plan_(plan), place_(place), key_(place.is_first_reading && !is_of_customer) {}
 
     ImportRow read(const RowCells& row, const RowCells* customer = nullptr) {
+        if (is_from_kong()) find_consumer(row);
         for (std::size_t i = 0; i < row.texts.size(); ++i) collect({row.columns[i], row.texts[i]});
         const RowCell credential = credential_in(parts_);
         if (!credential.column || !credential) return {.problem = "has no digest"};
@@ -158,6 +159,13 @@ public:
     }
 
 private:
+    bool is_from_kong() const { return plan_.source().name == "Kong"; }
+
+    void find_consumer(const RowCells& row) {
+        for (std::size_t i = 0; i < row.texts.size(); ++i)
+            if (row.columns[i]->use.member == "owner") consumer_ = row.texts[i];
+    }
+
     // A customer's fields are written like a key's.
     std::string read_customer(const RowCells& row) {
         for (std::size_t i = 0; i < row.texts.size(); ++i) collect({row.columns[i], row.texts[i]});
@@ -295,7 +303,11 @@ private:
 
     // A first reading goes on, so that its message can name all such columns at once.
     void stop_at(ImportColumn& column) {
-        if (column.stops_at == 0) column.stops_at = place_.line;
+        if (column.stops_at == 0) {
+            column.stops_at = place_.line;
+            // The line is that of a key, which may be far from its consumer's plugins.
+            if (column.name == "plugins") column.consumer = consumer_;
+        }
         if (!place_.is_first_reading) parts_.refuse(plan_.stopping_columns());
     }
 
@@ -428,18 +440,38 @@ private:
         key_.add_text("expiresAt", to_rfc3339(exported + std::chrono::seconds(seconds)));
     }
 
+    // An export that calls the consumer `owner` isn't recognized as Kong's, but its groups are.
+    bool has_kong_groups(const ImportColumn& column) const {
+        if (column.use.member != "scopes") return false;
+        const bool is_acls = column.name == "acls", is_of_groups = column.use.detail == "group";
+        return is_from_kong() ? is_acls || is_of_groups : is_acls && is_of_groups;
+    }
+
+    // The members of two groups with one scope would share their access.
+    void require_own_scope(std::string_view group, std::string_view scope) {
+        if (const auto line = plan_.add_group(group, scope, place_.line)) {
+            parts_.refuse("this group would become the same scope as the one in line " +
+                          std::to_string(*line) + "; rename one of them");
+        }
+    }
+
     void add_list(const RowCell& cell) {
         const ColumnUse& use = cell.column->use;
         std::optional<std::vector<std::string>> list = list_in_cell(cell.text);
         if (!list) return parts_.refuse(cell, "is not a list of texts");
+        const bool is_of_groups = has_kong_groups(*cell.column);
         for (std::string& name : *list) {
-            if (use.detail.empty()) break;
-            std::optional<std::string> scope = scope_of_permission(name, use.detail);
+            if (use.detail.empty() && !is_of_groups) break;
+            std::optional<std::string> scope = name;
+            // In Kong, `*` is an ordinary character of a name. In a scope it would be a wildcard.
+            if (is_of_groups) std::ranges::replace(*scope, '*', '_');
+            if (!use.detail.empty()) scope = scope_of_permission(*std::move(scope), use.detail);
             if (!scope) {
                 return parts_.refuse(
                     {cell.column, name},
                     "has no scope with the same meaning: list the names that it allowed");
             }
+            if (is_of_groups) require_own_scope(name, *scope);
             name = std::move(*scope);
         }
         if (use.member == "scopes") lacks_scopes_ = list->empty();
@@ -514,6 +546,7 @@ private:
     ImportItem key_;
     RowParts parts_;
     std::string owner_;
+    std::string_view consumer_;  // in a row from Kong
     RowCell customer_id_;
     // At most one for each setting, for the scopes and for the environment.
     boost::container::static_vector<RowCell, settings_count + 2> added_;
