@@ -193,7 +193,27 @@ MeterModel::Count MeterModel::take_back(Step& step) {
     Time until = billing_.around(time).until;
     for (const auto& [name, quota] : quotas_)
         until = std::min(until, quota.calendar.around(time).until);
-    return refund(step.who, units, until);
+    const auto later_plan = plan_since_.upper_bound(time);
+    if (later_plan == plan_since_.end()) return refund(step.who, units, until);
+    const Count room = main_ ? room_in_limit(now_) : 0;
+    const Count refunded = refund(step.who, units, std::min(until, later_plan->first));
+    pay_overage();
+    if (main_) return_credits(room_in_limit(now_) - room, later_plan->first);
+    return refunded;
+}
+
+// The room that a receipt has freed pays for the newest units that took credits under later plans.
+void MeterModel::return_credits(Count freed, Time since) {
+    since = std::max(since, main_->calendar.around(now_).from);
+    for (auto unit = units_.rbegin(); unit != units_.rend() && freed > 0; ++unit) {
+        if (unit->paid != from_credits || unit->time < since) continue;
+        book(*unit, -1);
+        unit->paid = from_plan;
+        book(*unit, 1);
+        ++credits_;
+        --freed;
+    }
+    sort_units();
 }
 
 void MeterModel::book(const MeteredUnit& unit, Count sign, bool is_refund) {

@@ -49,6 +49,7 @@ private:
     void pay_overage();
     Count refund(Who user, Count units, Time until);
     Count take_back(Step& step);
+    void return_credits(Count freed, Time since);
     void book(const MeteredUnit& unit, Count sign, bool is_refund = false);
     void sort_units();
 

@@ -190,6 +190,25 @@ TEST_CASE("a late report on a meter loses nothing to an earlier refund", "[figur
     story.on(February / 11, 2h).choose("free").shows({{"ann.named.main.used", "11"}});
 }
 
+TEST_CASE("a receipt takes a meter's units off the plan of its check", "[figures]") {
+    const auto emails = [](Act act, Who who, std::int64_t units = 0) {
+        return Step{.act = act, .who = who, .units = units, .is_metered = true};
+    };
+    Story story;
+    for (const auto& [slug, limit] : {std::pair("free", 10), std::pair("pro", 20)}) {
+        Step plan{.act = Act::edit_plan, .plan = slug, .is_metered = true};
+        plan.named_quotas["main"] = {limit, {Every::month, "UTC"}};
+        story.then(plan);
+    }
+    story.choose("free").then(emails(Act::check, ann_live, 6)).choose("pro");
+    story.then(emails(Act::credit, ann, 7)).then(emails(Act::charge, ann_live, 22));
+    story.then(emails(Act::take_back, ann_live));
+    story.shows({{"ann.0.meterLines.free.emails.cost", "0"},
+                 {"ann.0.meterLines.pro.emails.cost", "22"},
+                 {"ann.0.meterLines.pro.emails.fromCredits", "2"},
+                 {"ann.named.credits", "5"}});
+}
+
 TEST_CASE("a statement sets prepaid units apart", "[figures]") {
     Story story = with_credits(100, Every::month);
     story.on(February / 10).then(Act::check, ann_live, 400).on(March / 1);

@@ -1,14 +1,17 @@
-"""A refund that overtakes its check must not take the units of another plan."""
+"""A refund must not take the units of another plan than its check's."""
 
+import contextlib
 from typing import Any
 
 from checks.test_check_receipts import REFUND, WITH_RECEIPT, check, refund
+from edges.test_overdrafts import STALE_FOR
 from harness.cases import wait_past
+from harness.light_edge import SHORT_LEASES, EdgeCase, LightEdge
 from harness.program import eventually
 from retention import aged_ledger as aged
 
 from billing.test_meter_statements import named
-from billing.test_statements import MONTHLY, StatementCase
+from billing.test_statements import MONTHLY, StatementCase, pick
 
 # The checks of each of these plans are recorded only after their response.
 LATE_PLANS = {
@@ -20,8 +23,9 @@ LATE_PLANS = {
 
 class RefundCase(StatementCase):
     def setUp(self) -> None:
-        self.slug = self.workspace(meters={"emails": {}})
-        self.app = self.server.client(self.admin(["keys:check"]).token)
+        self.slug = self.workspace(meters={"emails": {}}, **STALE_FOR)
+        self.caller = self.admin(["keys:check"])
+        self.app = self.server.client(self.caller.token)
         self.addCleanup(self.app.close)
         for slug, terms in (LATE_PLANS | {"trial": {}}).items():
             aged.ok(self.root.post(f"{self.home}/plans", {"slug": slug} | terms))
@@ -42,6 +46,116 @@ class RefundCase(StatementCase):
     def billed(self, owner: str, lines: str = "lines") -> dict[str, int]:
         found = self.of(owner)[-1].get(lines, [])
         return {line["plan"]: line["cost"] for line in found if line["cost"]}
+
+
+class LaterPlans(RefundCase):
+    def sell(self, slug: str, limit: int, **more: Any) -> None:
+        plan = {"slug": slug, "namedLimits": {"mail": named("emails", limit, **more)}}
+        aged.ok(self.root.post(f"{self.home}/plans", plan))
+
+    def trial_receipt(self, owner: str, headers: dict[str, str]) -> tuple[Any, str]:
+        self.put(owner, plan="small")
+        key = self.key(self.slug, owner=owner)
+        verdict = check(self.app, key, WITH_RECEIPT | headers, meters={"emails": 600})
+        self.choose(owner, "starter")
+        return key, verdict["receipt"]
+
+    def mail(self, owner: str) -> Any:
+        customer = self.expect(self.root.get(f"{self.home}/customers/{owner}"))
+        return customer["limits"]["namedLimits"]["mail"]
+
+    def test_a_receipt_takes_its_meter_off_the_plan_that_billed_it(self) -> None:
+        self.sell("small", 1000)
+        self.sell("starter", 10_000)
+        for owner, headers in (("plain", {}), ("keyed", {"Idempotency-Key": "job"})):
+            with self.subTest(owner):
+                key, receipt = self.trial_receipt(owner, headers)
+                check(self.app, key, {}, meters={"emails": 5000})
+                self.assertEqual(refund(self.app, receipt).json["meters"], {"emails": 600})
+                self.assertEqual(self.billed(owner, "meterLines"), {"starter": 5000})
+                self.assertEqual(pick([self.mail(owner)], "used", "remaining"), [(5000, 5000)])
+
+    def test_the_room_that_it_frees_pays_overage_and_then_returns_credits(self) -> None:
+        self.sell("small", 1000)
+        self.sell("starter", 2000, overage=500)
+        key, receipt = self.trial_receipt("ada", {})
+        self.do("ada", "credit", units=700, meter="emails")
+        check(self.app, key, {}, meters={"emails": 1400 + 700 + 100})
+        self.expect(refund(self.app, receipt))
+        lines = self.of("ada")[-1]["meterLines"]
+        self.assertEqual(
+            pick(lines, "plan", "cost", "fromPlan", "fromCredits", "overage"),
+            [("starter", 2200, 2000, 200, 0)],
+        )
+        self.assertEqual(
+            pick([self.mail("ada")], "used", "credits", "overageUsed"), [(2200, 500, 0)]
+        )
+
+
+class AtAnEdge(RefundCase, EdgeCase):
+    election = SHORT_LEASES
+
+    def start_edge(self, report_interval: str) -> Any:
+        """Returns a client of the edge."""
+        self.line = self.link()
+        flags = "--usage-report-interval", report_interval
+        self.edges.append(
+            LightEdge(self.line, self.group(self.slug), *flags, environment=self.clock.environment)
+        )
+        client = self.edges[-1].start().client(self.caller.token)
+        return self.enterContext(contextlib.closing(client))
+
+    def report(self, key: Any, checks: int) -> None:
+        self.line.mend()
+        self.edges[-1].wait_until_ready()
+        self.edges[-1].stop()
+        eventually(lambda: self.usage(key.id)["valid"] == checks, 20)
+
+    def test_long_after_the_change_a_refund_of_the_key_waits_for_the_edge(self) -> None:
+        key = self.upgraded("ada", "open")
+        self.clock.move(60)
+        edge = self.start_edge("500ms")
+        for _ in range(3):
+            check(edge, key, {}, cost=5)
+            self.act(key.id, "refund", {"cost": 5})
+            self.assertEqual(self.billed("ada"), {"trial": 20})
+
+    def test_a_receipt_finds_a_check_that_the_new_quota_never_counted(self) -> None:
+        self.plan("exact")
+        self.put("ada", plan="trial")
+        key = self.key(self.slug, owner="ada")
+        edge = self.start_edge("1m")
+        self.line.cut()
+        self.choose("ada", "exact")
+        receipt = check(edge, key, WITH_RECEIPT, cost=5)["receipt"]
+        self.problem(self.app.post(REFUND, {"receipt": receipt}), 409, "check_not_recorded")
+        self.report(key, 1)
+        self.assertEqual(self.billed("ada"), {"exact": 5})
+        self.assertEqual(self.expect(self.app.post(REFUND, {"receipt": receipt}))["refunded"], 5)
+        self.assertEqual(self.billed("ada"), {})
+        self.assertEqual(check(self.app, key, {})["account"]["quota"]["remaining"], 999)
+
+    def test_a_receipt_follows_its_check_into_a_row_of_the_former_plan(self) -> None:
+        for owner, later in (("idle", {}), ("busy", {"open": 9})):
+            with self.subTest(owner):
+                self.clock.begin_window(900)
+                self.put(owner, plan="trial")
+                key = self.key(self.slug, owner=owner)
+                edge = self.start_edge("1m")
+                self.line.cut()
+                check(edge, key, {}, cost=20, meters={"emails": 8})
+                self.choose(owner, "open")
+                if later:
+                    check(self.app, key, {}, cost=9, meters={"emails": 9}, durable=True)
+                # Nearer to the change, the trial's units could stand in for any check.
+                wait_past(self.clock.now() - self.clock.ahead + 2.1)
+                receipt = check(edge, key, WITH_RECEIPT, cost=5, meters={"emails": 3})["receipt"]
+                self.report(key, 2 + len(later))
+                self.assertEqual(self.billed(owner), {"trial": 25} | later)
+                self.clock.move(16)
+                self.expect(self.app.post(REFUND, {"receipt": receipt}))
+                self.assertEqual(self.billed(owner), {"trial": 20} | later)
+                self.assertEqual(self.billed(owner, "meterLines"), {"trial": 8} | later)
 
 
 class WithinTheWait(RefundCase):
