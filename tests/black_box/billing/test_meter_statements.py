@@ -95,6 +95,29 @@ class Statements(MeterCase):
         self.clock.move_past(self.day(2, 5) + DUE)
         self.assert_same_after_rebuild()
 
+    def test_a_paid_month_that_starts_as_the_next_plan_has_no_units_of_the_trial(self) -> None:
+        for slug, limit in (("trial", 200), ("welcome", 1000), ("pro", 1000)):
+            quota = {"limit": limit, "window": "month", "timeZone": "Asia/Tokyo"}
+            mail = named("emails", limit, overage=500, timeZone="Asia/Tokyo")
+            plan = {"slug": slug, "quota": quota, "namedLimits": {"mail": mail}}
+            aged.ok(self.root.post(f"{self.home}/plans", plan))
+        self.put("ada", plan="trial", billingAnchor=f"{self.year}-01-05")
+        self.send(200, emails=200)
+        later = self.clock.now() + 26 * HOUR
+        self.put("ada", plan="welcome", nextPlan="pro", billingAnchor=rfc3339(later))
+        self.send(30, emails=30)
+        self.clock.move_past(later)
+        self.assertEqual(self.left(), 1000)
+        self.send(1000, emails=1000)
+        statements = self.settled()[-3:]
+        self.assertEqual(
+            pick(statements, "plan", "cost", "overage"),
+            [("trial", 200, 0), ("welcome", 30, 0), ("pro", 1000, 0)],
+        )
+        self.assertEqual(
+            pick(statements[-1]["meterLines"], *LINE), [("emails", "pro", False, 1000, 1000, 0, 0)]
+        )
+
     def overage_billed(self) -> list[Any]:
         return [pick(one.get("meterLines", []), "overage") for one in self.settled()]
 
