@@ -1,10 +1,10 @@
-"""`keyledger keys import` with Kong's declarative configuration."""
+"""`keyledger keys import` with Kong's declarative configuration and tables."""
 
 import base64
 import json
 import secrets
 
-from harness.terminal import ERROR, TerminalCase
+from harness.terminal import CONFLICT, ERROR, TerminalCase
 
 CONFIGURATION = """\
 # Written by hand.
@@ -39,9 +39,11 @@ class Kong(TerminalCase):
     def configuration(self, terminated: str = "false") -> str:
         return CONFIGURATION.format(*self.tokens, terminated=terminated)
 
-    def move(self, text: str, *flags: str, status: int = 0) -> str:
+    def move(self, text: str, *flags: str, status: int = 0, caller: str | None = None) -> str:
         into = "--workspace", self.slug, "--environment", "live", "--scopes", "orders:read"
-        result = self.cli("keys", "import", "-", *into, *flags, text_in=text, status=status)
+        result = self.cli(
+            "keys", "import", "-", *into, *flags, text_in=text, status=status, token=caller
+        )
         for token in self.tokens:
             self.assertNotIn(token, result.stdout + result.stderr)
         return result.stderr
@@ -64,7 +66,8 @@ class Kong(TerminalCase):
         text = self.configuration(terminated="true") + GROUPS
         self.assertIn("-:12: column acls", self.move(text, status=ERROR))
         mapped = "--column", "scopes=acls"
-        self.assertIn("-:17: column plugins", self.move(text, *mapped, status=ERROR))
+        said = self.move(text, *mapped, status=ERROR)
+        self.assertIn("-:17: column plugins of the consumer bob is", said)
         self.assertEqual(self.keys(), [])
         self.move(text, *mapped, "--ignore-column", "plugins")
         scopes = [key["scopes"] for key in self.keys()]
@@ -87,6 +90,50 @@ class Kong(TerminalCase):
         )
         self.assertIn("-:21: this group would become the same scope as the one in line 20", said)
         self.assertEqual(self.keys(), [])
+
+    def table(self, *groups: str, owner: str = "consumer") -> str:
+        rows = zip(self.tokens, ("ada", "bob", "eve"), groups, strict=False)
+        lines = [f'{token},{name},"[""{group}""]"\n' for token, name, group in rows]
+        return f"key,{owner},acls\n" + "".join(lines)
+
+    def test_nor_do_two_groups_of_a_table(self) -> None:
+        flags = "--tokens", "--column", "scopes/group=acls"
+        for owner in ("consumer", "owner"):
+            for groups in (("a b", "a_b"), ("*", "_"), ("staff", "group:staff")):
+                said = self.move(self.table(*groups, owner=owner), *flags, status=ERROR)
+                self.assertIn(
+                    "-:3: this group would become the same scope as the one in line 2", said
+                )
+        self.assertEqual(self.keys(), [])
+        self.move(self.table("a b", "a b", "*"), *flags)
+        scopes = [key["scopes"] for key in self.keys()]
+        self.assertEqual(scopes, [["group:a_b"], ["group:a_b"], ["group:_"]])
+
+    def test_a_dry_run_reports_the_tokens_of_another_workspace(self) -> None:
+        mapped = "--column", "scopes/group=acls"
+        first, both = self.table("a"), self.table("a", "b")
+        self.move(first, *mapped)
+        self.assertNotIn("would stop", self.move(both, *mapped, "--dry-run"))
+        self.slug = self.workspace()
+        said = self.move(both, *mapped, "--dry-run")
+        self.assertRegex(said, r"(?s)the import itself would stop: .*-:2: /digest")
+        self.assertIn("-:2: /digest", self.move(both, *mapped, status=CONFLICT))
+        said = self.move(both, *mapped, "--dry-run", "--skip-existing")
+        self.assertIn("skipped because another workspace has their tokens: 1", said)
+        self.assertNotIn("would stop", said)
+        self.assertEqual(self.keys(), [])
+        self.move(both, *mapped, "--skip-existing")
+        self.assertEqual([key["owner"] for key in self.keys()], ["bob"])
+
+    def test_a_dry_run_names_no_workspace_to_a_caller_who_may_not_read_keys(self) -> None:
+        flags = "--column", "scopes/group=acls"
+        self.move(self.table("a", "b"), *flags)
+        self.slug, writer = self.workspace(), self.admin(["keys:write"]).token
+        table = self.table("a", "b", "c")
+        self.assertIn("-:2: /digest", self.move(table, *flags, "--dry-run", caller=writer))
+        said = self.move(table, *flags, "--dry-run", "--skip-existing", caller=writer)
+        self.assertIn("skipped because their tokens are in use: 2", said)
+        self.assertNotRegex(said, "would stop|another workspace")
 
     def test_two_consumers_never_share_an_owner(self) -> None:
         text = self.configuration().replace("custom_id: bob", "custom_id: ada")
