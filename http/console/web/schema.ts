@@ -316,7 +316,11 @@ export type Explanation = {
   asOf: Seq;
   secretVersion: number;
   code: string;
-  spentMeters?: string[];
+  spentMeters?: {
+    meter: string;
+    limitName: string;
+    overageCap?: number;
+  }[];
   rules: {
     rule: string;
     result: "passed" | "failed" | "not_reached" | "not_asked";
@@ -325,6 +329,7 @@ export type Explanation = {
     remaining?: number;
     limitName?: string;
     meter?: string;
+    overageCap?: number;
     account?: KeyId;
     rateLimit?: RateLimit;
     quota?: Quota;
@@ -811,6 +816,7 @@ export type RecordedCheck = {
 export type RecordedCheckPage = {
   items: RecordedCheck[];
   nextCursor: string | null;
+  stoppedAt?: string;
   detailsFrom: string | null;
   gaps: {
     from: string;
@@ -862,6 +868,7 @@ export type RefusingQuota = {
   total: number;
   remaining: number;
   resetsAt: TimeOrNull;
+  overageCap?: number;
 };
 export type RemainingValue = {
   why: string;

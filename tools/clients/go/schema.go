@@ -391,10 +391,11 @@ type UpdatedKeys struct {
 }
 
 type RefusingQuota struct {
-	Used      int64      `json:"used"`
-	Total     int64      `json:"total"`
-	Remaining int64      `json:"remaining"`
-	ResetsAt  *time.Time `json:"resetsAt,omitempty"`
+	Used       int64      `json:"used"`
+	Total      int64      `json:"total"`
+	Remaining  int64      `json:"remaining"`
+	ResetsAt   *time.Time `json:"resetsAt,omitempty"`
+	OverageCap int64      `json:"overageCap,omitempty"`
 }
 
 type HeaviestKey struct {

@@ -406,6 +406,7 @@ class RefusingQuota(TypedDict):
     total: int
     remaining: int
     resetsAt: str | None
+    overageCap: NotRequired[int]
 
 
 class HeaviestKey(TypedDict):

@@ -646,6 +646,7 @@ export type RefusingQuota = {
   total: number;
   remaining: number;
   resetsAt: TimeOrNull;
+  overageCap?: number;
 };
 export type Remarks = {
   reason?: Reason;
