@@ -176,6 +176,7 @@ private:
         folder_.is_of_other_version =
             program != report_program() && program != std::string("keyledger ") + program_version();
         folder_.names_periods = program.find("(reports ") != program.npos;
+        options_.doubts_repeated_revocations = folder_.names_periods;
         folder_.is_from_export = cell_at(folder_.head, "server").starts_with("an export");
         return {};
     }
@@ -375,6 +376,13 @@ private:
         if (findings_.differences > 0) {
             return Failure{
                 counted(findings_.differences, "difference", "differences") + " from the export",
+                ExitCode::integrity};
+        }
+        if (folder_.records_inconsistency) {
+            return Failure{
+                "no row differs from the export, but the report integrity says that the ledger "
+                "failed the check against an earlier checkpoint: give that checkpoint to "
+                "`keyledger audit verify --file EXPORT --key VKEY --checkpoint FILE`",
                 ExitCode::integrity};
         }
         if (were_salts_refused_) {

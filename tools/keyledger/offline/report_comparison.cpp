@@ -272,6 +272,16 @@ bool ReportComparison::is_excused_check(const ReportCells& saved, const ReportCe
     if (result == "good" && check == "consistency" &&
         detail.starts_with("size \r extends to size \r ("))
         return true;
+    if (result == "bad" && check == "consistency") {
+        // Two trees that both belong to the export can't contradict each other.
+        const bool compares_trees = detail.find(" does not extend to size ") != detail.npos;
+        if (compares_trees && std::ranges::count(detail, '\r') != 1) return false;
+        folder_.records_inconsistency = true;
+        folder_.findings.note(file_,
+                              "the row `consistency` records a failure: " + shown_cell(stated));
+        unchecked_.insert("the row `consistency`");
+        return true;
+    }
     const bool lacks_witness = check == "cosignature" &&
                                cell_at(right, "result") == "not checked" &&
                                cell_at(right, "detail").starts_with(stated + ":");

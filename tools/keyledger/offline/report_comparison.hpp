@@ -31,7 +31,8 @@ struct ComparedFolder {
     bool lists_pending = true;         // in `privileged`; its server too must be after 0.4.0
     bool is_from_export = false;
     bool is_strict = false;
-    PersonalCheck* personal = nullptr;  // null if the folder has no salts
+    bool records_inconsistency = false;  // a `bad` row that the export doesn't refute
+    PersonalCheck* personal = nullptr;   // null if the folder has no salts
     const EventLog* whole_export = nullptr;
     const ExportApi* replayed = nullptr;
     FolderFindings findings{};
