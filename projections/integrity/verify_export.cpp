@@ -5,9 +5,11 @@
 #include "ledger/log/export_log.hpp"
 #include "ledger/log/export_partial.hpp"
 #include "ledger/proof/saved_note.hpp"
+#include "ledger/stored/removed_event.hpp"
 #include "projections/integrity/hidden_changes.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 namespace keyledger { inline namespace projections {
@@ -82,6 +84,47 @@ Result<void, Flaw> read_again(const ExportFiles& files, const TreeHead& tree, au
     };
     while (check.wants_more()) TRY(read_bundle_at(files, check.next_seq(), tree, take));
     return check.finish();
+}
+
+// The leaf hashes that the export states for the bundle that begins at `begin`.
+std::optional<std::vector<Digest>> stated_leaves(const ExportFiles& files, std::uint64_t begin,
+                                                 const TreeHead& tree) {
+    const Tile tile{.level = 0,
+                    .index = begin / tile_width_max,
+                    .width = std::min(tile_width_max, tree.size - begin)};
+    const FileBytes file = read_export_tile(files, tile);
+    if (!file.status || file.bytes.size() != tile.width * sizeof(Digest)) return {};
+    std::vector<Digest> leaves(tile.width);
+    std::memcpy(leaves.data(), file.bytes.data(), file.bytes.size());
+    return leaves;
+}
+
+// An edited event usually shows only at a later one that links to it, or at the root. If the tiles
+// of leaf hashes add up to the signed root, they tell exactly which event it is. The check has
+// stopped at the event `reached`.
+Flaw traced_to_edit(Flaw flaw, const ExportFiles& files, const TreeHead& tree,
+                    std::uint64_t reached) {
+    CompactRange stated;
+    std::optional<std::uint64_t> edited;
+    for (std::uint64_t begin = 0; begin < tree.size; begin += tile_width_max) {
+        const auto leaves = stated_leaves(files, begin, tree);
+        if (!leaves) break;
+        for (const Digest& leaf : *leaves) stated.append(leaf);
+        if (edited) continue;
+        std::uint64_t seq = begin;
+        const auto compare = [&](std::string_view entry) {
+            if (!edited && stored_leaf_hash(entry) != (*leaves)[seq - begin]) edited = seq;
+            ++seq;
+            return Result<void, Flaw>();
+        };
+        if (!read_bundle_at(files, begin, tree, compare)) return flaw;
+    }
+    if (stated.head() == tree)
+        return edited ? Flaw{edited, "differs from the event that was signed"} : flaw;
+    if (!flaw.seq || reached == tree.size) return flaw;
+    return of_files(to_text(flaw) +
+                    "; the export's hashes do not match the signed checkpoint either, so the "
+                    "change may be in this event or in any earlier one");
 }
 
 // What its few files say of the whole.
@@ -162,6 +205,7 @@ ExportVerification verify_export(const ExportFiles& given, const ExportTrust& tr
         if (progress) progress(check.size(), tree.size);
     }
     if (checked) checked = check.finish();
+    if (!checked) checked = traced_to_edit(checked.error(), files, tree, check.size());
     if (checked) checked = compare_partial_tiles(files, check.tree());
     if (checked)
         checked = read_again(files, tree, OutdatedSealCheck(check.outdated_seals(), partial.get()));
