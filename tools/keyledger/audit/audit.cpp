@@ -120,11 +120,9 @@ struct Audited {
 };
 
 // What the log holds must extend the directory's last checkpoint: one that was cut says so.
-std::optional<std::string> wrong_with_checkpoint(const CommandLine& line, const std::string& data,
+std::optional<std::string> wrong_with_checkpoint(const DirectoryKeys& own, const std::string& data,
                                                  const EventLog& log) {
-    const auto own = directory_keys(data, line.value("signing-key"));
-    if (!own) return own.error();
-    const CheckpointFile file = read_checkpoint_file(checkpoint_path(data), own->keys);
+    const CheckpointFile file = read_checkpoint_file(checkpoint_path(data), own.keys);
     if (!file.status) return file.status.error().what;
     if (!file.checkpoint) return checkpoint_path(data) + " is missing";
     return contradiction_with_tail(log, file.checkpoint->checkpoint.tree);
@@ -160,7 +158,9 @@ Audited open_audited(const CommandLine& line) {
     OpenedLedger opened = open_ledger_to_read(
         *data, [status = audited.status](const LogFault& what) { *status = what; });
     if (!opened.log) return refuse(verdict_code(opened.problem, opened.exit_code), opened.problem);
-    if (const auto wrong = wrong_with_checkpoint(line, *data, *opened.log)) {
+    const auto own = directory_keys(*data, line.value("signing-key"));
+    if (!own) return refuse(signing_key_failure_code(line), own.error());
+    if (const auto wrong = wrong_with_checkpoint(*own, *data, *opened.log)) {
         return refuse(ExitCode::integrity, *wrong);
     }
     if (const auto more = told_of_last_events(*opened.log)) tell(ExitCode::success, *more);

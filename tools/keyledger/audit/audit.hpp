@@ -43,4 +43,8 @@ ExitCode run_audit_rotate_key(const CommandLine& line);
 // `audit signing-key`: prints log.key, for an image that has no other program to copy it with.
 ExitCode run_audit_signing_key(const CommandLine& line);
 
+// The exit code if the signing key can't be used. A wrong path in --signing-key says nothing about
+// the ledger, so it must not raise the alarm of ExitCode::integrity.
+ExitCode signing_key_failure_code(const CommandLine& line);
+
 }}  // namespace keyledger::tools

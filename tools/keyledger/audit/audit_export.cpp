@@ -129,7 +129,7 @@ ExitCode run_audit_export_tiles(const CommandLine& line) {
     if (const auto irregular = irregular_in(*data))
         return say(line, *irregular, ExitCode::integrity);
     const auto own = directory_keys(*data, line.value("signing-key"));
-    if (!own) return say(line, own.error(), ExitCode::integrity);
+    if (!own) return say(line, own.error(), signing_key_failure_code(line));
     const std::vector<VerifierKey>& keys = own->keys;
     const CheckpointFile file = read_checkpoint_file(checkpoint_path(*data), keys);
     if (!file.checkpoint) {

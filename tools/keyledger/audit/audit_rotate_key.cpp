@@ -36,7 +36,7 @@ ExitCode run_audit_rotate_key(const CommandLine& line) {
     SigningKeyFile read = read_signing_key_file(file);
     if (!read.key)
         return say(line, why_no_signing_key(*data, file).value_or(read.status.error().what),
-                   ExitCode::integrity);
+                   signing_key_failure_code(line));
     // Held while the file changes: a server that runs has it open.
     const OpenedLedger ledger = open_ledger(*data, {});
     if (!ledger.log) return say(line, ledger.problem, ledger.exit_code);

@@ -134,7 +134,7 @@ ExitCode verify_data(const CommandLine& line, const std::string& data,
         auto own = directory_keys(data, line.value("signing-key"));
         if (!own) {
             return say(line, own.error() + "; use --key to give a verifier key",
-                       ExitCode::integrity);
+                       signing_key_failure_code(line));
         }
         keys = std::move(own->keys);
         if (own->came_with_events)
@@ -215,6 +215,13 @@ std::vector<std::string> unproved_sum_lines(const Verification& found) {
     for (const auto& text : filled_lines(all))
         if (!text.starts_with("recomputed: ")) lines.emplace_back(text);
     return lines;
+}
+
+ExitCode signing_key_failure_code(const CommandLine& line) {
+    const auto file = line.value("signing-key");
+    std::error_code error;
+    const bool is_missing = file && !std::filesystem::exists(*file, error) && !error;
+    return is_missing ? ExitCode::not_found : ExitCode::integrity;
 }
 
 std::string audit_date(Timestamp time) {
