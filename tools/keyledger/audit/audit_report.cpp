@@ -229,6 +229,46 @@ Result<ReportCaller, Failure> replay_for_report(ExportApi& api, const CommandLin
     return api.caller();
 }
 
+// Whether the workspace's catalogue lists the scope, or a key has ever had it by name. A wildcard
+// doesn't count, because it covers a mistyped scope too.
+Called<bool> workspace_knows_scope(ApiCalls& api, const std::string& slug,
+                                   const std::string& scope) {
+    bool was_held = false;
+    const Parameters ever{
+        {"workspace", slug}, {"scope", scope}, {"since", to_rfc3339(Timestamp{})}};
+    TRY(api.each_page("/v1/access", ever, [&](const std::vector<JsonValue>& items) {
+        for (const JsonValue& access : items) was_held |= text_at(access, "scope") == scope;
+        return was_held ? ListStep::stop : ListStep::go_on;
+    }));
+    if (was_held) return true;
+    // The reports of one workspace don't require the right to read its catalogue.
+    const auto workspace = api.object_in(api.get("/v1/workspaces/" + url_encoded(slug)), {"slug"});
+    const auto is_listed = [&](const JsonValue& entry) { return text_at(entry, "name") == scope; };
+    return workspace && std::ranges::any_of(items_at(*workspace, "scopes"), is_listed);
+}
+
+// A mistyped scope gives an empty report, which reads as "nobody had access". The reports are
+// complete by now, so a server that can't answer only costs the warning.
+void warn_of_unknown_scopes(ApiCalls& api, const ReportSource& source, ReportSink& sink) {
+    if (source.scopes.empty()) return;
+    std::vector<std::string> slugs;
+    const auto take = [&](const std::vector<JsonValue>& items) {
+        for (const JsonValue& item : items) slugs.push_back(text_at(item, "slug"));
+        return ListStep::go_on;
+    };
+    if (source.workspace) slugs.push_back(*source.workspace);
+    if (!source.workspace && !api.each_page("/v1/workspaces", {}, take)) return;
+    for (const std::string& scope : source.scopes) {
+        const auto may_know = [&](const std::string& slug) {
+            const Called<bool> knows = workspace_knows_scope(api, slug, scope);
+            return !knows || *knows;
+        };
+        if (scope.ends_with('*') || std::ranges::any_of(slugs, may_know)) continue;
+        sink.say_left_out("no active key" + (source.workspace ? " of " + *source.workspace : "") +
+                          " has ever had the scope " + scope + " by name; check its spelling");
+    }
+}
+
 // `connect` gives the caller, and `fail` reports a CallFailure.
 ExitCode write_reports(const CommandLine& line, ApiCalls& api, const auto& connect,
                        const auto& fail, const ExportApi* replayed = nullptr) {
@@ -248,6 +288,7 @@ ExitCode write_reports(const CommandLine& line, ApiCalls& api, const auto& conne
     const Called<> salted = files.fetch_salts(api, progress);
     progress.clear();
     if (!salted) return fail(files.left_incomplete(salted.error()));
+    warn_of_unknown_scopes(api, written->source, files);
     const ExitCode code = written->finding ? fail(*written->finding) : ExitCode::success;
     const std::string export_lacks = replayed ? replayed->lacking_details() : "";
     return files.finish(written->source, export_lacks) ? code : ExitCode::error;
