@@ -192,9 +192,18 @@ const CommandFlag* flag_before_command(const Leaf& leaf, const std::string& text
     return found == leaf.own_flags.end() ? nullptr : &*found;
 }
 
+// A flag may have a command of its own in the same group, as --scopes has `keys scopes`.
+std::string advice_on_flag(CommandTable table, const std::string& words, const std::string& name) {
+    const std::string group = words.substr(0, words.find(' ') + 1);
+    const CommandRow* const own = group.empty() ? nullptr : find_command(table, group + name);
+    if (!own || !takes_flag(*own, name)) return "; see `keyledger help " + words + "`";
+    return "; did you mean `keyledger " + std::string(own->words) + "`?";
+}
+
 // What CLI11 did not know. A flag that is unknown goes to the settings where the command has any:
 // they say what is wrong with it, as with every other source.
-std::string take_unknown(const CLI::App& root, const Leaf& leaf, CommandLine& line) {
+std::string take_unknown(CommandTable table, const CLI::App& root, const Leaf& leaf,
+                         CommandLine& line) {
     bool behind_unknown_flag = false;
     const std::string words(leaf.row->words);
     for (const std::string& text : root.remaining(true)) {
@@ -221,7 +230,7 @@ std::string take_unknown(const CLI::App& root, const Leaf& leaf, CommandLine& li
             const std::string suggestion = did_you_mean(name, known, "--");
             return "keyledger " + words + ": unknown argument " + log_value(shown_part(text)) +
                    (is_flag && !suggestion.empty() ? suggestion
-                                                   : "; see `keyledger help " + words + "`");
+                                                   : advice_on_flag(table, words, name));
         }
     }
     return {};
@@ -316,7 +325,7 @@ void add_line_warnings(ParsedCommandLine& parsed, const std::vector<std::string>
         parsed.warnings.push_back(command + ": warning: " + warning);
 }
 
-ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf,
+ParsedCommandLine line_of(CommandTable table, const CLI::App& root, const Leaf& leaf,
                           std::string_view default_workspace) {
     ParsedCommandLine parsed;
     CommandLine& line = parsed.line;
@@ -339,7 +348,7 @@ ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf,
     const CLI::App* const parent = leaf.app->get_parent();
     if (parent != &root && !parent->parse_order().empty())
         return usage("keyledger " + std::string(leaf.row->words) + ": put flags after both words");
-    parsed.problem = take_unknown(root, leaf, line);
+    parsed.problem = take_unknown(table, root, leaf, line);
     if (parsed.problem.empty()) parsed.problem = fault_of_line(*leaf.row, line);
     if (!default_workspace.empty() &&
         parsed.problem.find("--workspace is missing") != std::string::npos)
@@ -436,7 +445,7 @@ ParsedCommandLine parse_command_line(CommandTable table,
     for (const Leaf& leaf : leaves) {
         const bool asked_by_flag = root.count("--version") > 0 && leaf.row->words == "version";
         if (leaf.app != &chosen && !asked_by_flag) continue;
-        ParsedCommandLine parsed = line_of(root, leaf, default_workspace);
+        ParsedCommandLine parsed = line_of(table, root, leaf, default_workspace);
         add_line_warnings(parsed, paired->warnings);
         return parsed;
     }
