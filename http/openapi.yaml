@@ -7026,7 +7026,8 @@ paths:
         over all of the key's tokens and sessions. `acceptedAfterMs` says how late an allowed one was. Tokens that
         ended alone get a row with `oldTokens`. If a row has `unknown`, its counts are null, and `refusedAtLeast` and
         `acceptedAtLeast` are lower bounds. A gap that begins after every node knew of the revocation leaves the
-        counts, but `refusedAfter` may be too low.
+        counts, but `refusedAfter` may be too low. `maybe_revoked_earlier` means that a restore or recovery may have
+        lost an earlier revocation of the key.
       parameters:
         - name: report
           in: path
