@@ -16,6 +16,7 @@ from system import ROOT, ROOTS, VERSION, package
 from test_image import output_of
 
 SECRETS = ("root.key", "key.txt", "tools/packaging/compose/secrets.d/token", "docs/tls.key")
+LOCAL_AUTHORITIES = pathlib.Path("/usr/local/share/ca-certificates")
 
 
 def settings_of(archive: pathlib.Path) -> dict[str, Any]:
@@ -85,6 +86,9 @@ class Dockerfile(test_image.Image):
         write_context(cls.work / "context")
         base = cls.buildah("from", "scratch")
         cls.buildah("add", base, ROOTS / "debian-12-bare.tar", "/")
+        # Behind a proxy that inspects TLS, pip needs the authorities that this machine trusts.
+        if any(LOCAL_AUTHORITIES.glob("*.crt")):
+            cls.buildah("add", base, LOCAL_AUTHORITIES, LOCAL_AUTHORITIES)
         cls.buildah("commit", "--rm", base, "localhost/base")
         cls.build("--tag=localhost/keyledger")
         cls.archive = cls.work / "image.tar"
