@@ -1982,6 +1982,38 @@ def check_kept(trees: list[tuple], roots: dict[int, bytes], losses: Losses) -> N
         require(roots.get(size) == root, what)
 
 
+def edited_event(directory: pathlib.Path, size: int, root: bytes) -> int | None:
+    """The first entry that differs from its tile of hashes. Raises if those tiles weren't signed."""
+    stated, edited, entries = Tree(), None, entries_of(directory, size)
+    for begin in range(0, size, 256):
+        width = min(256, size - begin)
+        hashes = read(directory / tile_path(0, begin // 256, width), TILE_BYTES)
+        for at in range(0, 32 * width, 32):
+            if edited is None and exported_leaf(next(entries)) != hashes[at : at + 32]:
+                edited = stated.size
+            stated.add(hashes[at : at + 32])
+    require(stated.root() == root, "the export's hashes do not match the signed checkpoint either")
+    return edited
+
+
+@contextlib.contextmanager
+def tracing_edit(directory: pathlib.Path, size: int, root: bytes) -> Iterator[None]:
+    """An edited event usually shows only at a later one that links to it, or at the root."""
+    try:
+        yield
+    except Wrong as wrong:
+        try:
+            edited = edited_event(directory, size, root)
+        except (Wrong, OSError) as untraced:
+            if not re.match(r"event \d", str(wrong)):
+                raise wrong from None
+            hint = "so the change may be in this event or in any earlier one"
+            raise Wrong(f"{wrong}; {said(untraced)}, {hint}") from wrong
+        if edited is None:
+            raise
+        raise Wrong(f"event {edited} differs from the event that was signed") from wrong
+
+
 def verify_export(directory, vkeys=(), kept=(), linked=None):
     """With `linked`, the checkpoint in a file, it returns only the end of that file's verdict."""
     directory, is_partial = tiles_in(directory)
@@ -2007,19 +2039,20 @@ def verify_export(directory, vkeys=(), kept=(), linked=None):
     tree, sums, roots, entries = Tree(compare), Sums(), {}, entries_of(directory, size)
     chains = Chains(LostTotals(entries_of(directory, size)) if is_partial else None)
     newer = None  # from there on only the tree is checked, which tells whether that event was signed
-    for end in sorted({size, *(min(older, size) for _, older, _ in kept_trees)}):
-        for entry in itertools.islice(entries, end - tree.size):
-            leaf = exported_leaf(entry)
-            try:
-                if not newer:
-                    sums.add(chains.add(entry, leaf))
-            except Newer:
-                newer = Newer(f"event {tree.size}")
-            except Exception as wrong:
-                raise Wrong(f"event {tree.size} {said(wrong)}") from wrong
-            tree.add(leaf)
-        roots[end] = tree.root()
-    require(roots[size] == root, f"the first {size} events do not match the signed checkpoint")
+    with tracing_edit(directory, size, root):
+        for end in sorted({size, *(min(older, size) for _, older, _ in kept_trees)}):
+            for entry in itertools.islice(entries, end - tree.size):
+                leaf = exported_leaf(entry)
+                try:
+                    if not newer:
+                        sums.add(chains.add(entry, leaf))
+                except Newer:
+                    newer = Newer(f"event {tree.size}")
+                except Exception as wrong:
+                    raise Wrong(f"event {tree.size} {said(wrong)}") from wrong
+                tree.add(leaf)
+            roots[end] = tree.root()
+        require(roots[size] == root, f"the first {size} events do not match the signed checkpoint")
     check_kept(kept_trees, roots, chains.losses)
     next(entries, None)  # what is behind the last one
     for tile in tree.last_tiles():
