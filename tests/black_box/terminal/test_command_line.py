@@ -90,6 +90,12 @@ class CommandLine(unittest.TestCase):
         self.assertEqual(json.loads(result.stdout), parts | {"checksum": "wrong"})
         self.run_and_expect(USAGE, "token", "inspect", "-o", "yaml", text_in=TOKEN)
 
+    def test_a_flag_that_has_a_command_of_its_own_points_to_it(self):
+        result = self.run_and_expect(USAGE, "keys", "update", "key_1", "--scopes", "a:read")
+        self.assertIn("--scopes; did you mean `keyledger keys scopes`?", result.stderr)
+        result = self.run_and_expect(USAGE, "keys", "update", "key_1", "--revoke")
+        self.assertIn("see `keyledger help keys update`", result.stderr)
+
     def test_the_value_of_a_wrong_flag_is_neither_called_a_token_nor_repeated(self):
         for words, cause in (
             ("token inspect -x hunter2", "unknown argument -x"),

@@ -2,6 +2,7 @@
 
 from audit.auditor import INTEGRITY
 from audit.test_export_reports import ExportCase, cover_up, edit
+from audit.test_unknown_periods import PeriodCase
 from harness.program import run_program
 
 from upgrade.released import ALL_RELEASES
@@ -60,3 +61,17 @@ class OldAuditor(ExportCase):
         self.assertIn(omitted, self.check(folder, source))
         self.assertIn(omitted, self.check(folder, source, "--strict", status=INTEGRITY))
         self.act(pending.id, "revoke")
+
+
+class OldAuditorAfterARestore(PeriodCase):
+    old_audit = OldAuditor.old_audit
+
+    def test_its_folder_may_count_from_a_repeated_revocation(self):
+        key = self.key(self.workspace())
+        self.restore(self.back_up(), "--log-key", self.signing_key)
+        self.verify(key.token, durable=True)
+        self.act(key.id, "revoke")
+        self.assertEqual(self.items("revocations")[0]["unknown"], "maybe_revoked_earlier")
+        folder = self.new_path()
+        self.old_audit("report", "revocations", "--to", folder)
+        self.assertIn("does not say that it may be incomplete", self.check(folder, self.source()))
