@@ -44,6 +44,26 @@ class RecentChecks(CustomerCase):
         expect(rows_on(page)).to_have_text([re.compile("Wrong env"), re.compile("Missing scope")])
         self.assert_quiet()
 
+    def test_why_names_the_meter_and_the_cap_that_deny_checks(self):
+        self.assertEqual(self.root.patch(HOME, {"meters": {"emails": {}}}).status, 200)
+        mail = {"kind": "quota", "meter": "emails", "limit": 10, "window": "never", "overage": 50}
+        terms = {"namedLimits": {"mail": mail}, "overageCaps": {"emails": 5}}
+        self.assertEqual(self.root.put(f"{HOME}/customers/capped", terms).status, 201)
+        key, token = self.key(name="Mailer", owner="capped")
+        self.assertEqual(self.check(token, meters={"emails": 15}), "valid")
+        self.assertEqual(self.check(token, meters={"emails": 1}), "quota_exceeded")
+        self.wait_for_refusals(f"key={key['id']}", 1)
+        page = self.signed_in(f"#/keys/{key['id']}")
+        page.get_by_role("button", name="Why?").click()
+        dialog = page.get_by_role("dialog")
+        capped = "own cap allows an overage of only 5."
+        expect(dialog.get_by_role("region", name="Denied checks")).to_contain_text(capped)
+        dialog.get_by_text("Try a check against the rules").click()
+        lines = dialog.get_by_role("status").get_by_role("paragraph")
+        expect(lines.first).to_contain_text("Checks that use the meter emails are denied")
+        expect(lines.first).to_contain_text(capped)
+        expect(lines.nth(1)).to_contain_text("Other checks pass now")
+
     def test_a_customer_shows_the_checks_of_all_their_keys_and_a_used_up_quota(self):
         quota = {"limit": 50_000, "overdraft": 5000}
         account = self.root.put(f"{HOME}/customers/globex", {"quota": quota}).json["id"]

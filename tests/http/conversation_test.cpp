@@ -149,12 +149,14 @@ TEST_CASE("a service that throws while it is waited for is answered alike") {
     Talk talk;
     CHECK(talk.say(get("/wait")) == Step::wait);
     talk.conversation.response().body = "half";
+    talk.conversation.response().headers = "X-Request-Id: one\r\nX-Ledger-Seq: 7\r\n";
     const auto failure = std::make_exception_ptr(std::runtime_error("late"));
     CHECK(talk.conversation.answered(failure, Serving::on) == Step::close);
     const std::string heard = talk.heard();
     CHECK(heard.starts_with("HTTP/1.1 500 "));
     CHECK(heard.find("half") == std::string::npos);
-    CHECK(talk.logged.str().find("late") != std::string::npos);
+    CHECK(heard.find("\r\nX-Request-Id: one\r\n\r\n") != std::string::npos);
+    CHECK(talk.logged.str().find(R"(error="late" request_id="one")") != std::string::npos);
 }
 
 TEST_CASE("a stream's head, pieces and end frame what comes behind it") {

@@ -34,18 +34,31 @@ class CauseCase(LimitCase):
         self.expect(self.root.post(f"{self.path}/customers/{owner}:suspend", {}))
         return key
 
-    def said(self, token: str, scopes: str = "a:read", client: Client | None = None) -> str:
+    def edge_client(self) -> Client:
+        group = make_group(self.server, self.home, [self.home])
+        edge = LightEdge(self.server, group, environment=self.server.environment)
+        self.addCleanup(edge.close)
+        self.addCleanup(edge.start().stop)
+        client = edge.client()
+        self.addCleanup(client.close)
+        return client
+
+    def said(
+        self, token: str, scopes: str = "a:read", client: Client | None = None, cost: int = 1
+    ) -> str:
         """The message of a denial, which must be the same on every route."""
         client = client or self.anonymous
         headers = SAME_ID | {"X-Api-Key": token}
         asked = headers | {"X-Keyledger-Want-Cause": "true"}
-        denial = client.get(f"/v1/authorize/{self.home}/{scopes}", headers=asked)
+        route = ("" if cost == 1 else f"cost={cost}/") + f"{self.home}/{scopes}"
+        denial = client.get(f"/v1/authorize/{route}", headers=asked)
         cause = {"X-Keyledger-Cause": denial.header("X-Keyledger-Cause") or ""}
         errors = f"/v1/errors/{self.home}/{denial.header('X-Keyledger-Code')}"
         self.assertEqual(client.get(errors, headers=SAME_ID | cause).body, denial.body)
-        envoy = client.get(f"/v1/ext-authz/{self.home}/{scopes}/_/path", headers=headers)
+        envoy = client.get(f"/v1/ext-authz/{route}/_/path", headers=headers)
         self.assertEqual((envoy.body, envoy.header("X-Keyledger-Cause")), (denial.body, None))
         body = {"token": token, "workspace": self.home, "scopes": scopes.split(","), "answer": True}
+        body["cost"] = cost
         for verdict in (client.post("/v1/verify", body), *ask_batch(client, [body])):
             detail = json.loads(verdict.json["answer"]["body"])["detail"]
             self.assertEqual(detail, denial.json["detail"])
@@ -138,6 +151,26 @@ class Causes(CauseCase):
                 self.assertEqual(self.code(key.token, scopes=["mail:send"]), "valid")
                 self.assertEqual(self.said(key.token, "mail:send"), text)
 
+    def test_a_request_that_is_too_large_does_not_call_the_quota_used_up(self) -> None:
+        monthly = {"kind": "quota", "meter": "emails", "limit": 40, "window": "never"}
+        plan = {"namedLimits": {"monthly": monthly | {"overage": 60}}}
+        cases = (
+            (self.limited(100, scopes=["mail:send"]), "this API key's quota"),
+            (self.customers_key("ada", quota=quota(100)), "your account's quota"),
+            (self.customers_key("bo", plan), "a quota of your account: monthly (emails)"),
+        )
+        edge = self.edge_client()
+        for key, whose in cases:
+            with self.subTest(whose):
+                text = f"This request needs more than is left of {whose}"
+                self.assertEqual(self.code(key.token, scopes=["mail:send"], cost=50), "valid")
+                for client in (self.anonymous, edge):
+                    self.assertEqual(self.said(key.token, "mail:send", client, cost=51), text)
+                self.assertEqual(self.code(key.token, scopes=["mail:send"], cost=50), "valid")
+                self.assertIn("used up", self.said(key.token, "mail:send", cost=51))
+        self.expect(self.root.patch(self.path, {"errors": HIDING | {"messages": {"429": "Pay"}}}))
+        self.assertEqual(self.said(self.limited(9, scopes=["a:read"]).token, cost=10), "Pay")
+
     def test_the_workspace_chooses_the_language_and_its_own_words_win(self) -> None:
         suspended, spent = self.suspended("ada"), self.customers_key("bo", quota=quota(1))
         self.spend(spent)
@@ -171,12 +204,7 @@ class Causes(CauseCase):
         trial = self.customers_key("cy", expiresAt="1m")
         self.spend(spent)
         self.clock.move(90)
-        group = make_group(self.server, self.home, [self.home])
-        edge = LightEdge(self.server, group, environment=self.server.environment)
-        self.addCleanup(edge.close)
-        self.addCleanup(edge.start().stop)
-        client = edge.client()
-        self.addCleanup(client.close)
+        client = self.edge_client()
         for key, scopes in ((suspended, "a:b"), (spent, "a:read"), (spent, "a:b"), (trial, "a:b")):
             self.assertEqual(self.said(key.token, scopes, client), self.said(key.token, scopes))
 
@@ -228,6 +256,33 @@ class Explanations(CauseCase):
         self.assertIn("exceeded a rate limit in the last 5 minutes: 1\n", self.printed(key))
         self.clock.move(400)
         self.assertNotIn("recentDenials", self.explained(key))
+
+    def test_a_spent_meter_comes_first_and_names_the_cap_if_that_is_the_cause(self) -> None:
+        monthly = {"kind": "quota", "meter": "emails", "limit": 10, "window": "never"}
+        plan = {"namedLimits": {"monthly": monthly | {"overage": 50}}}
+        key = self.customers_key("ada", plan, overageCaps={"emails": 5})
+        self.assertIn(": valid\n", self.printed(key))
+        self.assertEqual(self.code(key.token, meters={"emails": 15}), "valid")
+        self.assertEqual(self.code(key.token, meters={"emails": 1}), "quota_exceeded")
+        denied = "checks that use the meter emails are denied, because"
+        capped = "the customer's own cap allows an overage of only 5 on the quota monthly"
+        self.assertIn(f"Z: {denied} {capped}.\nOther checks are valid", self.printed(key))
+        self.assertIn(f"Z: quota_exceeded, because {capped}\n", self.printed(key, "--meter=emails"))
+        self.assertIn("Z: quota_exceeded\n", self.printed(key, "--meter=emails=46"))
+        spent = [{"meter": "emails", "limitName": "monthly", "overageCap": 5}]
+        explained = self.explained(key)
+        self.assertEqual((explained["code"], explained["spentMeters"]), ("valid", spent))
+        refusals = f"{self.path}/usage:refusals?key={key.id}"
+        (cause,) = eventually(lambda: self.root.get(refusals).json["causes"])
+        self.assertEqual(cause["quota"]["overageCap"], 5)
+
+        # Once the seller's overage is spent too, a higher cap wouldn't help.
+        self.act(key.id, "charge", {"meters": {"emails": 45}})
+        empty = "the customer's quota monthly has nothing left"
+        self.assertIn(f"Z: {denied} {empty}.\n", self.printed(key))
+        self.assertNotIn("overageCap", self.root.get(refusals).json["causes"][0]["quota"])
+        self.act(key.id, "suspend")
+        self.assertIn("Z: suspended\n\n", self.printed(key))
 
     def test_a_check_can_cost_more_than_is_left(self) -> None:
         key = self.customers_key("ada", quota=quota(3))

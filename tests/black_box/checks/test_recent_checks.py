@@ -1,12 +1,15 @@
 """The recent checks of a key or customer: complete, in order, and honest about what is missing."""
 
 import csv
+import hashlib
 import io
 
+from harness.batches import ask_batch
 from harness.cases import MovedClockCase
 from harness.light_edge import EdgeCase
 from harness.moved_clock import HOUR
 from harness.program import eventually
+from harness.stand_in import StandInCase
 from harness.terminal import NOT_FOUND, USAGE, TerminalCase
 from reviews.review_steps import ReviewSteps
 
@@ -180,6 +183,45 @@ class Commands(CheckLists):
         eventually(lambda: self.page(f"/v1/keys/{key.id}")["gaps"], 20, "the gap")
         self.assertIn("may be missing", self.cli("keys", "checks", key.id).stderr)
         self.assertEqual(self.cli("keys", "checks", self.key(self.slug).id).stderr, "")
+
+
+class LongHistories(CheckLists):
+    def test_a_page_ends_after_many_rows_and_the_next_one_goes_on(self) -> None:
+        ada = self.customer("ada")
+        tokens = [f"imported-token-number-{n:020}" for n in range(1000)]
+        fields = {"name": "one", "owner": "ada", "environment": "live", "scopes": []}
+        digests = [f"sha256:{hashlib.sha256(token.encode()).hexdigest()}" for token in tokens]
+        items = [fields | {"digest": digest} for digest in digests]
+        self.expect(self.root.post(f"{self.home}/keys:import", {"items": items}), 201)
+        self.verify(tokens[0], scopes=["old:read"], durable=True)
+        for _ in range(70):
+            for start in range(0, len(tokens), 100):
+                ask_batch(self.anonymous, [{"token": one} for one in tokens[start : start + 100]])
+            newest = self.page(ada, "limit=1")  # which records them
+        self.assertNotIn("stoppedAt", newest)
+        first = self.page(ada, "denied=true")
+        self.assertEqual(first["items"], [])
+        self.assertLess(first["stoppedAt"], newest["items"][0]["recordedAt"])
+        rest = self.page(ada, f"denied=true&cursor={first['nextCursor']}")
+        self.assertEqual([item["scope"] for item in rest["items"]], ["old:read"])
+        self.assertNotIn("stoppedAt", rest)
+
+
+class EndlessHistory(StandInCase):
+    def test_a_search_for_denials_stops_unless_it_is_told_how_far_to_go(self) -> None:
+        last = {"items": [], "nextCursor": None, "detailsFrom": None, "gaps": []}
+        stopped = [
+            last | {"nextCursor": str(day), "stoppedAt": f"2026-01-{day}T00:00:00.000Z"}
+            for day in range(20, 10, -1)
+        ]
+        pages = [(200, {}, page) for page in (*stopped, last)]
+        words = ("keys", "checks", "key_00000000000000000000000000", "--denied")
+        server = self.serve(*pages)
+        self.assertIn("stopped early, so denials before 2026-01-16", self.cli(*words).stderr)
+        self.assertEqual(len(server.asked), 5)
+        server = self.serve(*pages)
+        self.assertEqual(self.cli(*words, "--since", "-30d").stderr, "")
+        self.assertEqual(len(server.asked), len(pages))
 
 
 class PassingTime(MovedClockCase, CheckLists):

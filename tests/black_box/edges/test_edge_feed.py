@@ -147,6 +147,8 @@ class Scope(FeedCase):
             (opening,) = frames_of(Reader(client.get(f"/v1/edge/feed?after={after}").body))
             # The last byte is the ledger's format.
             self.assertEqual((opening.kind, opening.body[-34:]), (OPENING, bytes(33) + b"\6"))
+        with client.open("GET", "/v1/edge/feed?after=0") as feed:
+            self.assertEqual(feed.headers.get_all("X-Accel-Buffering"), ["no"])
 
 
 class ChangedUpstream(FeedCase):

@@ -185,6 +185,23 @@ class KeyHealth(MovedClockCase, TerminalCase):
         self.act(key.id, "refund", {"cost": 400})
         self.assertEqual(self.health(key.id)["state"], "ok")
 
+    def test_later_events_neither_revive_nor_end_a_denial(self):
+        for refund_first, state in ((False, "ok"), (True, "refused")):
+            self.clock.begin_window(HOUR)
+            account = self.account(quota={"limit": 1000})
+            key, busy = (self.key(self.home, account=account) for _ in range(2))
+            self.check(key, cost=500)
+            if refund_first:
+                self.act(key.id, "refund", {"cost": 1})
+            self.check(key, "quota_exceeded", cost=600)
+            if not refund_first:
+                self.act(key.id, "refund", {"cost": 400})
+            self.clock.move(120)
+            for _ in range(70):
+                self.act(busy.id, "charge", {"cost": 1})
+            with self.subTest(refund_first=refund_first):
+                self.assertEqual(self.health(key.id)["state"], state)
+
     def test_a_check_that_costs_more_than_is_left_stays_refused(self):
         key = self.key(self.home, account=self.account(quota={"limit": 10}))
         self.check(key, cost=2)

@@ -268,7 +268,9 @@ class Stored(OldHashSteps, AuditCase, BackupCase):
         self.peppers.write_text("another one\n")
         self.restart()
         self.problem(self.root.post("/v1/verify", {"token": key.token}), 500, "pepper_missing")
-        self.problem(self.root.post("/v1/tokens:find", {"tokens": [key.token]}), 500)
+        failed = self.problem(self.root.post("/v1/tokens:find", {"tokens": [key.token]}), 500)
+        logged = f"request_failed.*{failed['requestId']}.*POST"
+        eventually(lambda: re.search(logged, self.server.log_tail()), 10, "the request ID")
         self.assertEqual(self.code(old_token(), workspace=self.workspace()), "malformed")
         self.problem(revoke(), 500, "pepper_missing")
         self.assertEqual(self.code(plain.token), "revoked")

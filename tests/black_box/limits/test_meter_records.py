@@ -76,7 +76,7 @@ class Past(MeterSteps, TerminalCase):
         for wrong in ("email", "emails=x"):
             self.problem(self.root.get(f"{path}?meters={wrong}"), 400)
         table = self.cli("explain", key.id, "--meter", "texts=10", "-o", "table").stdout
-        self.assertRegex(table, r"(?s)used up on: emails\..*failed .*texts: 9 left")
+        self.assertRegex(table, r"(?s)meter emails are denied.*failed .*texts: 9 left")
         (listed,) = self.expect(self.root.get(f"/v1/workspaces/{home}/keys?health=true"))["items"]
         share = {"used": 15, "total": 15, "percent": 100, "limitName": "mail"}
         self.assertEqual(listed["health"]["account"]["quota"], share)
