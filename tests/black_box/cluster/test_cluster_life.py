@@ -313,10 +313,16 @@ class Silence(unittest.TestCase):
         dead.start()
         eventually(lambda: cluster.has(3), 20, "a cluster of all its nodes")
         leader, (follower, _) = cluster.wait_for_leader(), cluster.followers()
+
+        def follower_status():
+            return next(n for n in leader.status()["nodes"] if n["peer"] == follower.peer)
+
+        # The follower may be the node that just started, which has no lag until it has reported.
+        eventually(lambda: follower_status()["appliedSeq"], 10, "the follower's first report")
         follower.kill()
 
         def silence():
-            told = next(n for n in leader.status()["nodes"] if n["peer"] == follower.peer)
+            told = follower_status()
             return not told["live"] and told["lagMs"] >= told["silentMs"] > 1000
 
         eventually(silence, 10, "a lag that grows with the silence")
