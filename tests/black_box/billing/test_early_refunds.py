@@ -90,6 +90,11 @@ class LaterPlans(RefundCase):
         self.assertEqual(
             pick([self.mail("ada")], "used", "credits", "overageUsed"), [(2200, 500, 0)]
         )
+        self.server.stop()
+        aged.verify(self.server.data)
+        self.start()
+        self.wait_for_books()
+        self.assertEqual(self.of("ada")[-1]["meterLines"], lines)
 
 
 class AtAnEdge(RefundCase, EdgeCase):
