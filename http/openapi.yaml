@@ -7027,7 +7027,7 @@ paths:
         ended alone get a row with `oldTokens`. If a row has `unknown`, its counts are null, and `refusedAtLeast` and
         `acceptedAtLeast` are lower bounds. A gap that begins after every node knew of the revocation leaves the
         counts, but `refusedAfter` may be too low. `maybe_revoked_earlier` means that a restore or recovery may have
-        lost an earlier revocation of the key.
+        lost an earlier revocation of the key; the counts stay, and begin at the recorded one.
       parameters:
         - name: report
           in: path

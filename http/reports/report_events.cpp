@@ -132,9 +132,10 @@ Called<> add_revocation(ReportRun& run, ReportWriter& writer, const JsonValue& e
                run.unknown.while_spreading(workspace, fold.time()));
     const Timestamp issued =
         is_rotation ? old_tokens.first_issued : time_at(key, "createdAt").value_or(Timestamp{});
+    // The counts hold for the recorded revocation, and stay, or one restore would void most rows.
     if (run.source.options.doubts_repeated_revocations &&
         may_hide_allowed_checks(run.unknown, fold, key, issued))
-        fold.doubt({}, {"maybe_revoked_earlier"});
+        fold.doubt({"maybe_revoked_earlier"}, {});
     return check_written(writer.add(fold.item(key)));
 }
 

@@ -32,7 +32,7 @@ class RepeatedRevocations(PeriodCase):
         for key in (repeated, retired):
             row = rows[key.id]
             found = row["acceptedAfter"], row.get("acceptedAtLeast"), row.get("unknown")
-            self.assertEqual(found, (None, 0, "maybe_revoked_earlier"))
+            self.assertEqual(found, (0, 0, "maybe_revoked_earlier"))
         for key in (idle, fresh, renewed):
             row = rows[key.id]
             self.assertEqual((row["acceptedAfter"], row.get("unknown")), (0, None))
