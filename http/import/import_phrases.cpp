@@ -280,6 +280,10 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
      "claves que se omitirán porque otro espacio de trabajo tiene sus tokens: {}"},
     {"keys that will be skipped because their tokens are in use: {#}",
      "claves que se omitirán porque sus tokens ya están en uso: {}"},
+    {"the server has checked only a part of the file, because at least {#} tokens belong to keys"
+     " that you may not read",
+     "el servidor solo ha comprobado una parte del archivo, porque al menos {} tokens son de "
+     "claves que usted no puede leer"},
     // Other systems
     {"this group would become the same scope as the one in line {#}; rename one of them",
      "este grupo se convertiría en el mismo permiso que el de la línea {}; cambie el nombre de uno "

@@ -8,6 +8,13 @@
 
 namespace keyledger { inline namespace http {
 
+namespace {
+
+// A refusal names only one existing key, so each of them costs a request with the whole batch.
+constexpr std::uint64_t unseen_keys_max = 20;
+
+}  // namespace
+
 std::optional<HttpAnswer> ImportRehearsal::ask(ImportBatch& batch) {
     if (has_stopped_ || batch.part.lines.empty()) return {};
     batch.left.resize(batch.part.lines.size());
@@ -26,6 +33,9 @@ std::optional<HttpAnswer> ImportRehearsal::ask(ImportBatch& batch) {
         if (!options_.skips_existing) break;
         skipped_unseen_ += existing.size();
         erase_at(batch.left, existing);
+        if (skipped_unseen_ < unseen_keys_max) continue;
+        has_stopped_ = true;
+        return {};
     }
     has_stopped_ = true;
     // A server without dry runs has no customers either.
@@ -66,6 +76,10 @@ bool ImportRehearsal::concerns_customers(const HttpAnswer& refusal) const {
 }
 
 std::vector<std::string> ImportRehearsal::notices() const {
+    if (skipped_unseen_ >= unseen_keys_max) {
+        return {"warning: the server has checked only a part of the file, because at least " +
+                grouped(skipped_unseen_) + " tokens belong to keys that you may not read"};
+    }
     if (has_stopped_) return {};
     std::vector<std::string> all;
     if (skipped_elsewhere_ > 0) {

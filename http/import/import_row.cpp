@@ -8,6 +8,7 @@
 #include "ledger/base/characters.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/moment.hpp"
+#include "ledger/base/unicode.hpp"
 
 #include <boost/container/static_vector.hpp>
 
@@ -306,7 +307,7 @@ private:
         if (column.stops_at == 0) {
             column.stops_at = place_.line;
             // The line is that of a key, which may be far from its consumer's plugins.
-            if (column.name == "plugins") column.consumer = consumer_;
+            if (case_folded(column.name) == "plugins") column.consumer = consumer_;
         }
         if (!place_.is_first_reading) parts_.refuse(plan_.stopping_columns());
     }
@@ -441,10 +442,13 @@ private:
     }
 
     // An export that calls the consumer `owner` isn't recognized as Kong's, but its groups are.
+    // Without a resource in the mapping, the user has said that the values are scopes already.
     bool has_kong_groups(const ImportColumn& column) const {
-        if (column.use.member != "scopes") return false;
-        const bool is_acls = column.name == "acls", is_of_groups = column.use.detail == "group";
-        return is_from_kong() ? is_acls || is_of_groups : is_acls && is_of_groups;
+        if (column.use.member != "scopes" || column.use.detail.empty()) return false;
+        const std::string name = case_folded(column.name);
+        const bool is_named_so = name == "acls" || name == "acl" || name == "groups";
+        const bool is_mapped_so = column.use.detail == "group";
+        return is_from_kong() ? is_named_so || is_mapped_so : name == "acls" && is_mapped_so;
     }
 
     // The members of two groups with one scope would share their access.
@@ -461,11 +465,11 @@ private:
         if (!list) return parts_.refuse(cell, "is not a list of texts");
         const bool is_of_groups = has_kong_groups(*cell.column);
         for (std::string& name : *list) {
-            if (use.detail.empty() && !is_of_groups) break;
-            std::optional<std::string> scope = name;
+            if (use.detail.empty()) break;
+            std::string permission = name;
             // In Kong, `*` is an ordinary character of a name. In a scope it would be a wildcard.
-            if (is_of_groups) std::ranges::replace(*scope, '*', '_');
-            if (!use.detail.empty()) scope = scope_of_permission(*std::move(scope), use.detail);
+            if (is_of_groups) std::ranges::replace(permission, '*', '_');
+            auto scope = scope_of_permission(std::move(permission), use.detail);
             if (!scope) {
                 return parts_.refuse(
                     {cell.column, name},

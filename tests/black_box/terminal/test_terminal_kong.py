@@ -109,6 +109,24 @@ class Kong(TerminalCase):
         scopes = [key["scopes"] for key in self.keys()]
         self.assertEqual(scopes, [["group:a_b"], ["group:a_b"], ["group:_"]])
 
+    def test_groups_are_recognized_under_other_names(self) -> None:
+        for column, resource in (("groups", "acl"), ("ACLs", "group")):
+            table = self.table("*", "_").replace("acls", column)
+            said = self.move(table, "--column", f"scopes/{resource}={column}", status=ERROR)
+            self.assertIn("-:3: this group would become the same scope", said)
+
+    def test_a_column_that_is_mapped_without_a_resource_holds_scopes(self) -> None:
+        self.move(self.table("orders:*"), "--column", "scopes=acls")
+        self.assertEqual([key["scopes"] for key in self.keys()], [["orders:*"]])
+
+    def test_a_dry_run_gives_up_on_many_keys_that_the_caller_may_not_read(self) -> None:
+        table = "key,consumer\n" + "".join(f"{secrets.token_hex(16)},c{n}\n" for n in range(50))
+        self.move(table)
+        writer = self.admin(["keys:write"]).token
+        said = self.move(table, "--dry-run", "--skip-existing", caller=writer)
+        self.assertIn("only a part of the file, because at least 20 tokens", said)
+        self.assertNotIn("would stop", said)
+
     def test_a_dry_run_reports_the_tokens_of_another_workspace(self) -> None:
         mapped = "--column", "scopes/group=acls"
         first, both = self.table("a"), self.table("a", "b")

@@ -130,6 +130,9 @@ Called<std::string> kong_lines_of(KongEntities& entities, const std::string& nam
     TRY(check_kong_consumers(entities, name));
     TRY(check_kong_groups(entities, name));
     std::map<std::string, std::vector<std::string>> groups = entities.by_owner("acls", "group");
+    // In Kong, `*` is an ordinary character of a name. In a scope it would be a wildcard.
+    for (auto& [owner, names] : groups)
+        for (std::string& group : names) std::ranges::replace(group, '*', '_');
     std::map<std::string, std::vector<std::string>> plugins = entities.by_owner("plugins", "name");
     std::string out;
     std::size_t line = 1;
