@@ -5,7 +5,6 @@
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/rules/workspace.hpp"
 
-#include <algorithm>
 #include <functional>
 
 namespace keyledger { inline namespace http {
@@ -60,48 +59,19 @@ Called<> add_ended_sessions(ReportRun& run, const RevocationFold& fold,
     });
 }
 
-struct EndedTokens {
-    OldTokens hints;
-    Timestamp first_issued = Timestamp::max();
-};
-
-Called<EndedTokens> find_old_tokens(ReportRun& run, const JsonValue& rotation,
-                                    const JsonValue& key) {
+Called<OldTokens> find_old_tokens(ReportRun& run, const JsonValue& rotation, const JsonValue& key) {
     const std::set<std::string> hints = tokens_ended_by(rotation, key);
-    EndedTokens tokens;
+    OldTokens tokens;
     if (hints.empty()) return tokens;
     const Parameters issued{{"type", "KeyCreated,KeyRotated"}, {"key", text_at(key, "id")}};
     const auto take = [&](const JsonValue& event) -> Called<> {
         const JsonValue* const data = event.find("data");
-        if (!data || !hints.contains(text_at(*data, "hint"))) return {};
-        tokens.hints[number_at(*data, "secretVersion").value_or(0)] = text_at(*data, "hint");
-        tokens.first_issued =
-            std::min(tokens.first_issued, time_at(event, "time").value_or(Timestamp{}));
+        if (data && hints.contains(text_at(*data, "hint")))
+            tokens[number_at(*data, "secretVersion").value_or(0)] = text_at(*data, "hint");
         return {};
     };
     TRY(each_event(run, issued, "events", take));
     return tokens;
-}
-
-// Whether checks between the end of that loss and `until` may be missing.
-bool lacks_checks_after(const UnknownPeriods& periods, const UnknownPeriod& loss, Timestamp until) {
-    return std::ranges::any_of(periods.all(), [&](const UnknownPeriod& other) {
-        return (other.missing & lacks_checks) != 0 && other.seq != loss.seq &&
-               other.until > loss.until && other.from <= until;
-    });
-}
-
-// A restore or recovery undoes the revocations that it loses, and nothing marks their repeats. So
-// a token from before the loss may have been allowed after a first revocation, unless it was idle.
-bool may_hide_allowed_checks(const UnknownPeriods& periods, const RevocationFold& fold,
-                             const JsonValue& key, Timestamp issued) {
-    // The checks of an administrator's sessions don't show in `lastUsedAt`.
-    const bool may_have_sessions = text_at(key, "workspace") == system_slug;
-    return std::ranges::any_of(periods.all(), [&](const UnknownPeriod& loss) {
-        if (!loss.kept || fold.seq() < *loss.kept || issued > loss.until) return false;
-        return may_have_sessions || time_at(key, "lastUsedAt") >= loss.from ||
-               lacks_checks_after(periods, loss, fold.time());
-    });
 }
 
 Called<> add_revocation(ReportRun& run, ReportWriter& writer, const JsonValue& event) {
@@ -110,10 +80,10 @@ Called<> add_revocation(ReportRun& run, ReportWriter& writer, const JsonValue& e
     const bool is_rotation = text_at(event, "type") == "KeyRotated";
     if (is_rotation && time_at(*data, "olderValidUntil") > time_at(event, "time")) return {};
     const JsonValue key = TRY(key_then(run, text_at(*data, "keyId")));
-    EndedTokens old_tokens;
+    OldTokens old_tokens;
     if (is_rotation) old_tokens = TRY(find_old_tokens(run, event, key));
-    if (is_rotation && old_tokens.hints.empty()) return {};
-    RevocationFold fold(event, old_tokens.hints);
+    if (is_rotation && old_tokens.empty()) return {};
+    RevocationFold fold(event, old_tokens);
     const std::string workspace = text_at(event, "workspace");
     std::vector<std::string> ids{fold.key()};
     if (workspace == system_slug && !is_rotation) TRY(add_ended_sessions(run, fold, ids));
@@ -130,12 +100,6 @@ Called<> add_revocation(ReportRun& run, ReportWriter& writer, const JsonValue& e
         fold.doubt({"details_removed"}, {"details_removed"});
     fold.doubt(run.unknown.after(workspace, fold.time()),
                run.unknown.while_spreading(workspace, fold.time()));
-    const Timestamp issued =
-        is_rotation ? old_tokens.first_issued : time_at(key, "createdAt").value_or(Timestamp{});
-    // The counts hold for the recorded revocation, and stay, or one restore would void most rows.
-    if (run.source.options.doubts_repeated_revocations &&
-        may_hide_allowed_checks(run.unknown, fold, key, issued))
-        fold.doubt({"maybe_revoked_earlier"}, {});
     return check_written(writer.add(fold.item(key)));
 }
 

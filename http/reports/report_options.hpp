@@ -42,8 +42,6 @@ struct ReportOptions {
     bool allows_several = false;  // reports, as `all` needs
     // A proof of several pages needs one, and no caller may fill a server's disk.
     bool allows_temporary_file = false;
-    // Off only to recompute a folder of version 0.4.0 or older, which lacks that doubt.
-    bool doubts_repeated_revocations = true;
 };
 
 // The beginning of a partial export, for which an archive supplied all removed details.

@@ -1,40 +1,25 @@
 """A restore undoes the revocations that it loses, so a later revocation may be a repeat."""
 
-from harness.cases import seconds_of, wait_past
-
 from audit.test_unknown_periods import PeriodCase
+
+WARNING = "may repeat a lost one, and then its counts omit the checks between the two"
 
 
 class RepeatedRevocations(PeriodCase):
-    def test_only_tokens_that_may_have_worked_in_between_are_doubted(self) -> None:
-        home = self.workspace()
-        repeated, idle, retired, renewed, earlier = (self.key(home) for _ in range(5))
-        self.verify(idle.token, durable=True)
-        self.act(earlier.id, "revoke")
-        self.restart()
-        wait_past(seconds_of(self.key(home).document["createdAt"]) + 0.002)
-        self.key(home)
-        backup = self.back_up()
-        self.act(repeated.id, "revoke")
-        self.restore(backup, "--log-key", self.signing_key)
-        fresh = self.key(home)
-        newer = self.act(renewed.id, "rotate", {"grace": "0s"})
-        for token in (repeated.token, fresh.token, retired.token, newer["token"]):
-            self.verify(token, durable=True)
-        for key in (retired, renewed):
-            rotated = self.act(key.id, "rotate", {"grace": "1h"})
-            wait_past(seconds_of(rotated["key"]["rotatedAt"]) + 0.002)
-            self.act(key.id, "retire")
-        for key in (repeated, idle, fresh):
-            self.act(key.id, "revoke")
+    def title_of(self, name: str, *flags: object) -> str:
+        return self.report(name, *flags)[0]["title"]
 
-        rows = {item["keyId"]: item for item in self.items("revocations")}
-        for key in (repeated, retired):
-            row = rows[key.id]
-            found = row["acceptedAfter"], row.get("acceptedAtLeast"), row.get("unknown")
-            self.assertEqual(found, (0, 0, "maybe_revoked_earlier"))
-        for key in (idle, fresh, renewed):
-            row = rows[key.id]
-            self.assertEqual((row["acceptedAfter"], row.get("unknown")), (0, None))
-        self.assertEqual(rows[earlier.id]["unknown"], "usage_gap")
+    def test_the_report_warns_of_them_after_a_restore(self) -> None:
+        key = self.key(self.workspace())
+        backup = self.back_up()
+        self.act(key.id, "revoke")
+        self.assertNotIn(WARNING, self.title_of("revocations"))
+        self.restore(backup, "--log-key", self.signing_key)
+        self.verify(key.token, durable=True)
+        revoked = self.act(key.id, "revoke")["revokedAt"]
+
+        self.assertEqual([row["acceptedAfter"] for row in self.items("revocations")], [0])
+        self.assertIn(WARNING, self.title_of("revocations"))
+        self.assertIn(WARNING, self.title_of("revocations", "--since", revoked))
+        self.assertNotIn(WARNING, self.title_of("inventory"))
         self.check(self.save("revocations"), self.source())

@@ -11,9 +11,13 @@ RELEASE = next(release for release in ALL_RELEASES if release.commit == "6b93a22
 
 class OldAuditorAfterARestore(PeriodCase):
     def test_it_accepts_the_periods_and_calls_no_new_report_forged(self) -> None:
-        early = self.keep_checkpoint(self.key(self.workspace()).document["seq"])
+        key = self.key(self.workspace())
+        early = self.keep_checkpoint(key.document["seq"])
         self.restore(self.back_up(), "--log-key", self.signing_key)
+        self.verify(key.token, durable=True)
+        self.act(key.id, "revoke")
         expected = {
+            self.save("revocations"): 0,
             self.save("inventory", "-o", "csv"): 0,
             self.save("integrity"): 0,
             self.save("integrity", "--checkpoint", early): 0,

@@ -71,7 +71,6 @@ class OldAuditorAfterARestore(PeriodCase):
         self.restore(self.back_up(), "--log-key", self.signing_key)
         self.verify(key.token, durable=True)
         self.act(key.id, "revoke")
-        self.assertEqual(self.items("revocations")[0]["unknown"], "maybe_revoked_earlier")
         folder = self.new_path()
         self.old_audit("report", "revocations", "--to", folder)
         self.assertIn("does not say that it may be incomplete", self.check(folder, self.source()))

@@ -176,7 +176,6 @@ private:
         folder_.is_of_other_version =
             program != report_program() && program != std::string("keyledger ") + program_version();
         folder_.names_periods = program.find("(reports ") != program.npos;
-        options_.doubts_repeated_revocations = folder_.names_periods;
         folder_.is_from_export = cell_at(folder_.head, "server").starts_with("an export");
         return {};
     }
