@@ -4,6 +4,7 @@
 #include <boost/system/system_error.hpp>
 #include <spdlog/spdlog.h>
 
+#include <chrono>
 #include <exception>
 #include <string>
 
@@ -27,6 +28,18 @@ std::string_view request_id_in(const Response& response) {
     if (at == std::string_view::npos) return {};
     const std::string_view rest = headers.substr(at + start.size());
     return rest.substr(0, rest.find('\r'));
+}
+
+// A fault such as a missing pepper fails every check, and must not fill the disk with log lines.
+bool may_log_failed_request() {
+    constexpr int lines_max = 10;  // for each thread and second
+    thread_local std::chrono::steady_clock::time_point next_second;
+    thread_local int lines = 0;
+    if (const auto now = std::chrono::steady_clock::now(); now >= next_second) {
+        next_second = now + std::chrono::seconds(1);
+        lines = 0;
+    }
+    return ++lines <= lines_max;
 }
 
 }  // namespace
@@ -120,7 +133,7 @@ Conversation::Step Conversation::answered(std::exception_ptr failure, Serving se
 // Appends the answer to the request that is complete, or its head if it is a stream.
 Conversation::Step Conversation::give_answer() {
     // The path stays out of the log, because it can name a person, whom an erasure would miss.
-    if (response_.status == 500) [[unlikely]] {
+    if (response_.status == 500 && may_log_failed_request()) [[unlikely]] {
         log_.error("request_failed request_id=\"{}\" method={}", request_id_in(response_),
                    reader_.request().method_text);
     }
