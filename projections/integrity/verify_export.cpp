@@ -108,7 +108,7 @@ Flaw traced_to_edit(Flaw flaw, const ExportFiles& files, const TreeHead& tree,
     std::optional<std::uint64_t> edited;
     for (std::uint64_t begin = 0; begin < tree.size; begin += tile_width_max) {
         const auto leaves = stated_leaves(files, begin, tree);
-        if (!leaves) break;
+        if (!leaves) return flaw;
         for (const Digest& leaf : *leaves) stated.append(leaf);
         if (edited) continue;
         std::uint64_t seq = begin;

@@ -229,22 +229,26 @@ Result<ReportCaller, Failure> replay_for_report(ExportApi& api, const CommandLin
     return api.caller();
 }
 
-// Whether the workspace's catalogue lists the scope, or a key has ever had it by name. A wildcard
-// doesn't count, because it covers a mistyped scope too.
-Called<bool> workspace_knows_scope(ApiCalls& api, const std::string& slug,
-                                   const std::string& scope) {
-    bool was_held = false;
-    const Parameters ever{
-        {"workspace", slug}, {"scope", scope}, {"since", to_rfc3339(Timestamp{})}};
-    TRY(api.each_page("/v1/access", ever, [&](const std::vector<JsonValue>& items) {
-        for (const JsonValue& access : items) was_held |= text_at(access, "scope") == scope;
-        return was_held ? ListStep::stop : ListStep::go_on;
-    }));
-    if (was_held) return true;
+// False if the workspace's catalogue lacks the scope, and no key has ever had it by name. A
+// wildcard doesn't count, because it covers a mistyped scope too.
+Called<bool> workspace_may_know_scope(ApiCalls& api, const std::string& slug,
+                                      const std::string& scope) {
     // The reports of one workspace don't require the right to read its catalogue.
     const auto workspace = api.object_in(api.get("/v1/workspaces/" + url_encoded(slug)), {"slug"});
     const auto is_listed = [&](const JsonValue& entry) { return text_at(entry, "name") == scope; };
-    return workspace && std::ranges::any_of(items_at(*workspace, "scopes"), is_listed);
+    if (workspace && std::ranges::any_of(items_at(*workspace, "scopes"), is_listed)) return true;
+    // A warning isn't worth the whole history of many keys with wildcards.
+    constexpr int pages_max = 10;
+    int pages = 0;
+    bool may_know = false;
+    const Parameters ever{
+        {"workspace", slug}, {"scope", scope}, {"since", to_rfc3339(Timestamp{})}};
+    TRY(api.each_page("/v1/access", ever, [&](const std::vector<JsonValue>& items) {
+        const auto names_it = [&](const JsonValue& one) { return text_at(one, "scope") == scope; };
+        may_know = ++pages == pages_max || std::ranges::any_of(items, names_it);
+        return may_know ? ListStep::stop : ListStep::go_on;
+    }));
+    return may_know;
 }
 
 // A mistyped scope gives an empty report, which reads as "nobody had access". The reports are
@@ -260,7 +264,7 @@ void warn_of_unknown_scopes(ApiCalls& api, const ReportSource& source, ReportSin
     if (!source.workspace && !api.each_page("/v1/workspaces", {}, take)) return;
     for (const std::string& scope : source.scopes) {
         const auto may_know = [&](const std::string& slug) {
-            const Called<bool> knows = workspace_knows_scope(api, slug, scope);
+            const Called<bool> knows = workspace_may_know_scope(api, slug, scope);
             return !knows || *knows;
         };
         if (scope.ends_with('*') || std::ranges::any_of(slugs, may_know)) continue;

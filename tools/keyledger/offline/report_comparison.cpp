@@ -275,7 +275,8 @@ bool ReportComparison::is_excused_check(const ReportCells& saved, const ReportCe
     if (result == "bad" && check == "consistency") {
         // Two trees that both belong to the export can't contradict each other.
         const bool compares_trees = detail.find(" does not extend to size ") != detail.npos;
-        if (compares_trees && std::ranges::count(detail, '\r') != 1) return false;
+        const auto true_trees = std::ranges::count(detail, '\r');
+        if (true_trees > 1 || (compares_trees && true_trees == 0)) return false;
         folder_.records_inconsistency = true;
         folder_.findings.note(file_,
                               "the row `consistency` records a failure: " + shown_cell(stated));
