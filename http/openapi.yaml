@@ -7026,8 +7026,8 @@ paths:
         over all of the key's tokens and sessions. `acceptedAfterMs` says how late an allowed one was. Tokens that
         ended alone get a row with `oldTokens`. If a row has `unknown`, its counts are null, and `refusedAtLeast` and
         `acceptedAtLeast` are lower bounds. A gap that begins after every node knew of the revocation leaves the
-        counts, but `refusedAfter` may be too low. `maybe_revoked_earlier` means that a restore or recovery may have
-        lost an earlier revocation of the key; the counts stay, and begin at the recorded one.
+        counts, but `refusedAfter` may be too low. After a restore or recovery, the title warns that a revocation may
+        repeat a lost one.
       parameters:
         - name: report
           in: path
@@ -13184,6 +13184,7 @@ components:
                 description: The named quota that denies its checks.
               overageCap:
                 type: integer
+                minimum: 0
                 description: The customer's own cap on the overage, if the quota would allow a check without it.
         rules:
           type: array
@@ -13227,6 +13228,7 @@ components:
                 description: The meter of `limitName`.
               overageCap:
                 type: integer
+                minimum: 0
                 description: The customer's own cap on the overage, if `limitName` would allow the check without it.
               account:
                 description: The key's account, if `event` or `rateLimit` is the account's.
@@ -17185,6 +17187,7 @@ components:
           description: When the current window ends and the quota refills. Null if it never resets.
         overageCap:
           type: integer
+          minimum: 0
           description: The customer's own cap on the overage, if the quota would have more room without it.
           format: int64
     HeaviestKey:

@@ -395,7 +395,7 @@ type RefusingQuota struct {
 	Total      int64      `json:"total"`
 	Remaining  int64      `json:"remaining"`
 	ResetsAt   *time.Time `json:"resetsAt,omitempty"`
-	OverageCap int64      `json:"overageCap,omitempty"`
+	OverageCap *int64     `json:"overageCap,omitempty"`
 }
 
 type HeaviestKey struct {
