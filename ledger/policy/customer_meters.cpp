@@ -425,12 +425,12 @@ void CustomerMeters::return_credits(Open& meter, std::uint64_t freed, Timestamp 
     const std::uint64_t units =
         std::min({freed, main.from_credits, less_or_zero(quota.limit, main.spent())});
     if (units == 0 || main.awaits_recount) return;
-    const UnitsQuestion question{.key = {},
-                                 .since = std::max(since, start_at(quota, given_.now)),
-                                 .enough = units,
-                                 .asked = UnitsAsked::lots,
-                                 .filter = {.paid = Paid::credits},
-                                 .cuts = cuts_of(meter)};
+    UnitsQuestion question{.key = {},
+                           .since = std::max(since, start_at(quota, given_.now)),
+                           .enough = units,
+                           .asked = UnitsAsked::lots};
+    question.filter.paid = Paid::credits;
+    question.cuts = cuts_of(meter);
     const UnitsAnswer found = ask(meter.balance.meter, question);
     LotChanges changes(question.cuts, found, given_.now);
     std::uint64_t left = units;
