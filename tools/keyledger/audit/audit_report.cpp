@@ -233,10 +233,6 @@ Result<ReportCaller, Failure> replay_for_report(ExportApi& api, const CommandLin
 // wildcard doesn't count, because it covers a mistyped scope too.
 Called<bool> workspace_may_know_scope(ApiCalls& api, const std::string& slug,
                                       const std::string& scope) {
-    // The reports of one workspace don't require the right to read its catalogue.
-    const auto workspace = api.object_in(api.get("/v1/workspaces/" + url_encoded(slug)), {"slug"});
-    const auto is_listed = [&](const JsonValue& entry) { return text_at(entry, "name") == scope; };
-    if (workspace && std::ranges::any_of(items_at(*workspace, "scopes"), is_listed)) return true;
     // A warning isn't worth the whole history of many keys with wildcards.
     constexpr int pages_max = 10;
     int pages = 0;
@@ -248,7 +244,11 @@ Called<bool> workspace_may_know_scope(ApiCalls& api, const std::string& slug,
         may_know = ++pages == pages_max || std::ranges::any_of(items, names_it);
         return may_know ? ListStep::stop : ListStep::go_on;
     }));
-    return may_know;
+    if (may_know) return true;
+    // This comes last, because a caller may lack the right to it, and the ledger records a 403.
+    const auto workspace = api.object_in(api.get("/v1/workspaces/" + url_encoded(slug)), {"slug"});
+    const auto is_listed = [&](const JsonValue& entry) { return text_at(entry, "name") == scope; };
+    return workspace && std::ranges::any_of(items_at(*workspace, "scopes"), is_listed);
 }
 
 // A mistyped scope gives an empty report, which reads as "nobody had access". The reports are
