@@ -195,6 +195,9 @@ Called<WrittenReports> run_report(ApiCalls& api, const ReportOptions& options,
             std::erase_if(periods,
                           [](const auto& one) { return one.cause > UnknownCause::recovery; });
         if (!periods.empty()) sink.say_left_out("unknown to the ledger: " + unknown_text(periods));
+        const bool has_revocations = about == Report::revocations || options.name == all_name;
+        if (has_revocations && may_repeat_revocations(run.unknown, source))
+            sink.say_left_out(std::string(repeat_warning));
     }
     return WrittenReports{source, run.finding};
 }

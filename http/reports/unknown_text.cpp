@@ -210,21 +210,20 @@ JsonValue unknown_item(const UnknownPeriod& period) {
     return item;
 }
 
+bool may_repeat_revocations(const UnknownPeriods& unknown, const ReportSource& source) {
+    return std::ranges::any_of(unknown.all(), [&](const UnknownPeriod& period) {
+        return period.kept && period.from <= source.time;
+    });
+}
+
 void name_unknown_periods(JsonValue& head, const UnknownPeriods& unknown,
                           const ReportSource& source, Report report, Timestamp begin) {
     if (report == Report::unknown) return;
     const std::string periods = unknown_text(periods_touching(unknown, source, report, begin));
-    const auto is_earlier_loss = [&](const UnknownPeriod& period) {
-        return period.kept && period.from <= source.time;
-    };
     for (JsonValue& member : head.items) {
         if (member.name != "title") continue;
-        // A loss undoes its revocations, and nothing marks the events that repeat them.
-        if (report == Report::revocations && std::ranges::any_of(unknown.all(), is_earlier_loss)) {
-            member.text +=
-                ". A revocation after a restore or recovery may repeat a lost one, and then its "
-                "counts omit the checks between the two";
-        }
+        if (report == Report::revocations && may_repeat_revocations(unknown, source))
+            member.text.append(". ") += repeat_warning;
         if (report == Report::statements && unknown.lacks_details(source.caller.archived.end))
             member.text += ". Rows marked checksRemoved may need an archive to be proved";
         if (!periods.empty()) member.text.append(unknown_mark) += periods;

@@ -16,6 +16,13 @@ namespace keyledger { inline namespace http {
 // Stands between a title and its periods.
 inline constexpr std::string_view unknown_mark = ". Unknown: ";
 
+// A loss undoes its revocations, and nothing marks the events that repeat them. So after one, this
+// sentence stands in the title of `revocations`, before the periods.
+inline constexpr std::string_view repeat_warning =
+    "A revocation after a restore or recovery may repeat a lost one, and then its counts omit the "
+    "checks between the two";
+bool may_repeat_revocations(const UnknownPeriods& unknown, const ReportSource& source);
+
 // The kinds of facts that a report rests on.
 unsigned facts_behind(Report report);
 

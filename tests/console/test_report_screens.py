@@ -72,6 +72,7 @@ class Auditor(JobCase):
             ("privileged", {"title": "Who. Unknown: restore (event 9)"}, "restore (event 9)"),
             ("privileged", {"title": f"Who. Unknown: {MERGED}"}, f"Server {MERGED}."),
             ("privileged", {"title": "Who. Unknown: not_visible: changes"}, "from one workspace"),
+            ("revocations", {"title": "It may repeat a lost one"}, "omit the checks in between"),
             (history, {"proof": removed}, "lacks 7 checks before event 90"),
         ):
             body = json.dumps({"report": head}) + '\n{"count":0}\n'

@@ -22,4 +22,6 @@ class RepeatedRevocations(PeriodCase):
         self.assertIn(WARNING, self.title_of("revocations"))
         self.assertIn(WARNING, self.title_of("revocations", "--since", revoked))
         self.assertNotIn(WARNING, self.title_of("inventory"))
-        self.check(self.save("revocations"), self.source())
+        folder = self.new_path()
+        self.assertIn(WARNING, self.cli("audit", "report", "revocations", "--to", folder).stderr)
+        self.check(folder, self.source())

@@ -303,10 +303,11 @@ bool ReportComparison::is_excused_omission(const ReportCells& right) const {
 void ReportComparison::settle_title(const std::string& saved, std::string& right) {
     const std::size_t mark = std::min(right.find(unknown_mark), right.size());
     const std::string periods = right.substr(mark);
+    right = folder_.is_of_other_version ? saved.substr(0, saved.find(unknown_mark))
+                                        : right.substr(0, mark);
     // A program that names no periods doesn't warn of repeated revocations either.
-    const bool may_differ =
-        folder_.is_of_other_version || (!folder_.names_periods && report_ == Report::revocations);
-    right = may_differ ? saved.substr(0, saved.find(unknown_mark)) : right.substr(0, mark);
+    if (!folder_.names_periods && right == saved + ". " + std::string(repeat_warning))
+        right = saved;
     if (folder_.names_periods || saved.find(unknown_mark) != saved.npos)
         right += periods;
     else if (!periods.empty())

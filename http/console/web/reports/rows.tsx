@@ -140,9 +140,12 @@ function AllFields({ row }: { row: Row }): ReactElement {
   );
 }
 
-function gapsOf(kind: Kind, { remark, proof }: Head = {}): string[] {
+function gapsOf(kind: Kind, { remark, proof, title }: Head = {}): string[] {
   const gaps: string[] = [];
   if (remark && kind.name === 'access-log') gaps.push(text.reportLacksReads);
+  if (kind.name === 'revocations' && title?.includes('may repeat a lost one')) {
+    gaps.push(text.reportMayRepeat);
+  }
   if (proof?.withUses === false) gaps.push(text.reportLacksChecks);
   if (proof?.removed?.checks) {
     gaps.push(text.historyRemoved(proof.removed.checks, number(proof.removed.until)));

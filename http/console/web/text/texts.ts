@@ -3095,6 +3095,10 @@ export const text = {
     'Events may be missing: you can’t see gaps from one workspace.',
     'Pueden faltar eventos: las lagunas no se ven desde un espacio de trabajo.',
   ),
+  reportMayRepeat: t(
+    'A revocation after a restore may repeat a lost one. Its counts then omit the checks in between.',
+    'Una revocación tras una restauración puede repetir una perdida. Sus cifras omiten entonces las comprobaciones intermedias.',
+  ),
   reportLacksReads: t(
     'Retention has removed some reads of this period.',
     'La retención ha eliminado algunas lecturas de este periodo.',
