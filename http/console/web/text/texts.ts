@@ -3096,8 +3096,10 @@ export const text = {
     'Pueden faltar eventos: las lagunas no se ven desde un espacio de trabajo.',
   ),
   reportMayRepeat: t(
-    'A revocation after a restore may repeat a lost one. Its counts then omit the checks in between.',
-    'Una revocación tras una restauración puede repetir una perdida. Sus cifras omiten entonces las comprobaciones intermedias.',
+    'A revocation after a restore may repeat a lost one. ' +
+      'Its counts then omit the checks in between.',
+    'Una revocación tras una restauración puede repetir una perdida. ' +
+      'Sus cifras omiten entonces las comprobaciones intermedias.',
   ),
   reportLacksReads: t(
     'Retention has removed some reads of this period.',
