@@ -11367,14 +11367,7 @@ components:
           $ref: '#/components/schemas/Time'
           description: When `nextPlan` takes effect. Omitted if no change of plan is scheduled.
         namedLimits:
-          description: |
-            In a customer's account, the fields in which their named limits differ from their plan's. From `/v1/me`,
-            what is left of each named limit in force, as a `NamedLimitState`.
-          type: object
-          additionalProperties:
-            allOf:
-              - $ref: '#/components/schemas/NamedLimitPatch'
-              - $ref: '#/components/schemas/NamedLimitUse'
+          $ref: '#/components/schemas/KeyNamedLimits'
         overageCaps:
           $ref: '#/components/schemas/OverageCaps'
           x-omitempty: true
@@ -11706,6 +11699,16 @@ components:
             The revision that you read. If the record has changed since, the response is 412 and nothing is changed,
             as with `If-Match`.
           x-omitempty: true
+    # openapi-python-client drops `Key` and `Account` if `Key` defines an object in place.
+    KeyNamedLimits:
+      description: |
+        In a customer's account, the fields in which their named limits differ from their plan's. From `/v1/me`,
+        what is left of each named limit in force, as a `NamedLimitState`.
+      type: object
+      additionalProperties:
+        allOf:
+          - $ref: '#/components/schemas/NamedLimitPatch'
+          - $ref: '#/components/schemas/NamedLimitUse'
     Account:
       description: |
         Keys in an account share its limits. It has the fields of a key, but no token, scopes or expiry, and

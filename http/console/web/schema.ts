@@ -437,9 +437,7 @@ export type Key = {
   quotaOverride?: CustomerQuotaPatch;
   nextPlan?: Slug;
   nextPlanAt?: Time;
-  namedLimits?: {
-    [key: string]: NamedLimitPatch & NamedLimitUse;
-  };
+  namedLimits?: KeyNamedLimits;
   overageCaps?: OverageCaps;
   limits?: LimitsInForce;
   allowedIps: string[];
@@ -493,6 +491,9 @@ export type KeyHealth = {
   refusalsUnknown?: boolean;
 };
 export type KeyId = string;
+export type KeyNamedLimits = {
+  [key: string]: NamedLimitPatch & NamedLimitUse;
+};
 export type KeyPage = {
   items: Key[];
   counts?: ListCounts;

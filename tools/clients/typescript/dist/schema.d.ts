@@ -198,9 +198,7 @@ export type Key = {
 	quotaOverride?: CustomerQuotaPatch;
 	nextPlan?: Slug;
 	nextPlanAt?: Time;
-	namedLimits?: {
-		[key: string]: NamedLimitPatch & NamedLimitUse;
-	};
+	namedLimits?: KeyNamedLimits;
 	overageCaps?: OverageCaps;
 	limits?: LimitsInForce;
 	allowedIps: string[];
@@ -243,6 +241,9 @@ export type KeyHealth = {
 	refusalsUnknown?: boolean;
 };
 export type KeyId = string;
+export type KeyNamedLimits = {
+	[key: string]: NamedLimitPatch & NamedLimitUse;
+};
 export type KeyPatch = {
 	name?: string;
 	owner?: string | null;
