@@ -199,6 +199,13 @@ class Processes:
                 child.terminate()
 
 
+def interrupt(*_):
+    """Ends the run as Ctrl-C does. unittest would catch any other exception, and start the next test."""
+    # Both tools/test and the parent process send the signal, and the second must not disturb the clean-up.
+    signal.signal(signal.SIGTERM, lambda *_: None)
+    raise KeyboardInterrupt
+
+
 def main():
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
@@ -225,7 +232,7 @@ def main():
     parser.add_argument("-v", "--verbose", action="store_true", help="name each test as it runs")
     options = parser.parse_args()
 
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that children end with this program
+    signal.signal(signal.SIGTERM, interrupt)
     from harness.program import BINARY
 
     if not BINARY.is_file():
@@ -250,4 +257,7 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except KeyboardInterrupt:
+        sys.exit("interrupted")

@@ -14,7 +14,7 @@ from harness.program import PATIENCE, ROOT, eventually, run_program
 sys.path.insert(0, str(ROOT / "tools"))
 import verify_export  # noqa: E402
 
-USAGE, INTEGRITY = 2, 6
+INTEGRITY = 6
 SCRIPT = ROOT / "tools" / "verify_export.py"
 
 
@@ -41,9 +41,7 @@ def run_script(*arguments, hide_cryptography=False):
         try:
             code = verify_export.run(list(map(str, arguments)))
         except SystemExit as stop:
-            if stop.code != USAGE:  # run.py was told to end
-                raise
-            code = USAGE
+            code = stop.code
     said = (stream.detach().getvalue().decode() for stream in (out, errors))
     return subprocess.CompletedProcess(arguments, code, *said)
 

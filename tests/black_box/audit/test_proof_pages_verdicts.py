@@ -51,9 +51,7 @@ def call_script(*arguments, stderr=io.StringIO):
         try:
             code = verify_export.run([str(argument) for argument in arguments])
         except SystemExit as stop:
-            if stop.code != USAGE:  # run.py was told to end
-                raise
-            code = USAGE
+            code = stop.code
     return subprocess.CompletedProcess(arguments, code, out.getvalue(), errors.getvalue())
 
 

@@ -9,16 +9,27 @@ from repository.tree import TreeCase
 
 BLACK_BOX = ROOT / "tests" / "black_box"
 ONE_TEST = "import unittest\nclass Case(unittest.TestCase):\n    def test(self): pass\n"
+TERMINATED = """import atexit, os, signal, unittest
+atexit.register(print, "the servers are stopped")
+atexit.register(os.kill, os.getpid(), signal.SIGTERM)
+class Case(unittest.TestCase):
+    def test_1(self):
+        with self.subTest():
+            os.kill(os.getpid(), signal.SIGTERM)
+        print("the test goes on")
+    def test_2(self):
+        print("another test starts")
+"""
 
 
 class Runner(TreeCase):
-    def run_among(self, paths, *arguments, **variables):
+    def run_among(self, paths, *arguments, source=ONE_TEST, **variables):
         """Runs a copy of the runner in a tree that has one test in each of these files."""
         runner = {
             "run.py": (BLACK_BOX / "run.py").read_text(),
             "suites.py": "LONGEST = SUITES = {}",
         }
-        root = self.plant(runner | dict.fromkeys(paths, ONE_TEST)).root
+        root = self.plant(runner | dict.fromkeys(paths, source)).root
         variables |= {"KEYLEDGER_BINARY": str(BINARY), "PYTHONPATH": str(BLACK_BOX)}
         return run_program(
             root / "run.py", *arguments, binary=sys.executable, environment=variables
@@ -35,6 +46,11 @@ class Runner(TreeCase):
         self.assertCountEqual(re.findall(r"^(\w+): 1 passed", said, re.M), [p[:-3] for p in paths])
         for part in ("0/2", "3/2", "1/6", "half"):
             self.assertIn("--part takes K/N", self.run_among(paths, "--part", part).stderr)
+
+    def test_sigterm_ends_the_run_and_a_second_one_does_not_disturb_that(self):
+        result = self.run_among(["test_one.py"], source=TERMINATED)
+        self.assertEqual(result.stdout, "the servers are stopped\n")
+        self.assertEqual((result.returncode, result.stderr), (1, "interrupted\n"))
 
     def test_two_files_of_one_name_are_refused(self):
         result = self.run_among(["a/test_one.py", "b/test_one.py"])
