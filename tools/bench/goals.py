@@ -144,6 +144,7 @@ class Bound:
     read: Read
     least: float | None = None
     most: float = 0
+    needs_older_build: bool = False
 
     def reached(self, document: Document) -> float | None:
         with contextlib.suppress(KeyError):
@@ -194,7 +195,7 @@ GOALS = (
     Bound("jobs", "search at the largest size, ms", scaled(job("search"), 1000), most=100),
     Bound("jobs", "`erase --owner`, largest size / smallest", growth("seconds"), most=3),
     Bound("jobs", "the same until it is finished", growth("finished"), most=3),
-    Bound("jobs", "memory per key / before", MEMORY, most=1.15),
+    Bound("jobs", "memory per key / before", MEMORY, most=1.15, needs_older_build=True),
     Bound("jobs", "backup at the largest size, more MiB", job("backup", "more_mib"), most=256),
     Bound("jobs", "time of an import / COPY, largest size", to_copy(LARGE), most=0.8),
     Bound("jobs", "the same at the smallest size", to_copy(SMALL), most=0.8),
