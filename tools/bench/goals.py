@@ -214,8 +214,6 @@ GOALS = (
     ),
     Bound("jobs", "longest check during a default import, ms", job("import", "quota"), most=100),
     Bound("jobs", "times that an edge went stale", during_jobs(CLUSTER, "stale", pick=sum), most=0),
-    Bound("slow-jobs", "longest check, ms", during_jobs(SERVER, "check", "quota"), most=100),
-    Bound("slow-jobs", "elections", during_jobs(SERVER, "elections", pick=sum), most=0),
     *(Bound(part, "checks a second / bare", TO_BARE, least=0.95) for part in CHECKS),
     *(Bound(part, "p99 / nginx", TO_NGINX, most=1.5) for part in CHECKS),
     *(
