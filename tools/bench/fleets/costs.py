@@ -20,7 +20,7 @@ class Load(NamedTuple):
     pause_ms: int
 
 
-LOAD_AT_ONE, LOAD_AT_EACH = Load(16, 1), Load(16, 8)
+LOAD_AT_ONE = Load(16, 1)
 CHANGES_APART_SECONDS = 0.05
 
 
@@ -134,9 +134,9 @@ def busy(fleet: Fleet, edges: list[FarEdge], load: Load, seconds: int) -> Figure
     return rates | {"checks": checks, "rows": len(rows)}
 
 
-def several_busy(fleet: Fleet, seconds: int) -> Figures:
-    edges = fleet.edges[:REGIONS]
-    return {"load": f"{len(edges)} are busy", **busy(fleet, edges, LOAD_AT_EACH, seconds)}
+def several_busy(fleet: Fleet, seconds: int, pause_ms: int) -> Figures:
+    edges, load = fleet.edges[:REGIONS], LOAD_AT_ONE._replace(pause_ms=pause_ms)
+    return {"load": f"{len(edges)} are busy", **busy(fleet, edges, load, seconds)}
 
 
 def one_busy(fleet: Fleet, seconds: int, at_rest: Figures) -> Figures:
