@@ -5,8 +5,11 @@
 #include "ledger/rocksdb/rocksdb_options.hpp"
 
 #include <rocksdb/db.h>
+#include <rocksdb/table_properties.h>
 
 #include <cstdint>
+#include <set>
+#include <span>
 #include <utility>
 
 namespace keyledger { inline namespace ledger {
@@ -113,6 +116,7 @@ public:
             const rocksdb::ReadOptions& read, const RowScan& scan)
         : database_(database),
           column_(column),
+          read_(read),
           is_forward_(scan.order == RowOrder::forward),
           end_(is_forward_ ? scan.until : scan.from),
           rows_(database.NewIterator(read, column)) {
@@ -122,7 +126,7 @@ public:
     bool has_row() const { return rows_->Valid(); }
     std::string_view key() const { return rows_->key().ToStringView(); }
     std::string_view value() const { return rows_->value().ToStringView(); }
-    rocksdb::Status status() const { return rows_->status(); }
+    rocksdb::Status status() const { return jumped_.ok() ? rows_->status() : jumped_; }
     void step() { is_forward_ ? rows_->Next() : rows_->Prev(); }
 
     // False if a block on the way to the other's row, or to the end, can't be read.
@@ -141,31 +145,49 @@ private:
         return is_forward_ ? one < other : one > other;
     }
 
-    bool seek(std::string_view row) {
-        is_forward_ ? rows_->Seek(row) : rows_->SeekForPrev(row);
-        return status().ok();
+    rocksdb::Status seek(rocksdb::Iterator& rows, std::string_view row) const {
+        is_forward_ ? rows.Seek(row) : rows.SeekForPrev(row);
+        return rows.status();
     }
 
     // An erased snapshot can have gigabytes. RocksDB loses errors where it enters a file, so only
     // those blocks are read.
     bool jump_to(std::string_view goal) {
-        const std::string start(key());
+        jumped_ = enter_files_before(goal);
+        return jumped_.ok() && seek(*rows_, goal).ok();
+    }
+
+    // Every seek reads a block of each file in level 0, so this walk's first one has entered those.
+    // The other files are entered by an iterator that leaves level 0 out: during an import, it can
+    // have a thousand files, and commits would wait a minute while each is read again and again.
+    rocksdb::Status enter_files_before(std::string_view goal) const {
         rocksdb::ColumnFamilyMetaData all;
         database_.GetColumnFamilyMetaData(column_, &all);
-        for (const rocksdb::LevelMetaData& level : all.levels) {
+        std::set<std::uint64_t> level_zero;
+        for (const rocksdb::SstFileMetaData& file : all.levels.front().files)
+            level_zero.insert(file.file_number);
+        rocksdb::ReadOptions read = read_;
+        read.table_filter = [&](const rocksdb::TableProperties& file) {
+            return !level_zero.contains(file.orig_file_number);
+        };
+        const std::unique_ptr<rocksdb::Iterator> deeper(database_.NewIterator(read, column_));
+        for (const rocksdb::LevelMetaData& level : std::span(all.levels).subspan(1)) {
             for (const rocksdb::SstFileMetaData& file : level.files) {
                 const std::string& entry = is_forward_ ? file.smallestkey : file.largestkey;
-                if (precedes(start, entry) && precedes(entry, goal) && !seek(entry)) return false;
+                if (!precedes(key(), entry) || !precedes(entry, goal)) continue;
+                if (rocksdb::Status status = seek(*deeper, entry); !status.ok()) return status;
             }
         }
-        return seek(goal);
+        return rocksdb::Status::OK();
     }
 
     rocksdb::DB& database_;
     rocksdb::ColumnFamilyHandle* column_;
+    rocksdb::ReadOptions read_;
     bool is_forward_;
     std::string_view end_;
     std::unique_ptr<rocksdb::Iterator> rows_;
+    rocksdb::Status jumped_;
 };
 
 }  // namespace

@@ -10,9 +10,11 @@
 
 #include <catch2/catch.hpp>
 #include <rocksdb/db.h>
+#include <rocksdb/iostats_context.h>
 #include <rocksdb/sst_file_writer.h>
 
 #include <optional>
+#include <set>
 
 namespace keyledger {
 
@@ -263,6 +265,46 @@ TEST_CASE("a scan that can't enter a file fails, even if newer rows lie beyond i
         CHECK(all.starts_with(seen));
         CHECK((seen == all) == !is_damaged);
     }
+}
+
+TEST_CASE("a scan past erased rows doesn't read level 0 again for each file that it enters") {
+    const bool is_forward = GENERATE(true, false);
+    constexpr int first = 100, last = 179;
+    const TemporaryDirectory directory;
+    const std::string path = directory.file("log"), chunk(30'000, 'x');
+    open_log(path, Mode::create);
+    edit_database(path, name_of(Family::snapshots), [&](rocksdb::DB& database, auto& column) {
+        REQUIRE(database.SetOptions(&column, {{"disable_auto_compactions", "true"}}).ok());
+        for (int number = first; number <= last; ++number) {
+            const std::string row = std::to_string(number);
+            if (number % 2 == 0) {
+                rocksdb::SstFileWriter writer({}, database.GetOptions(&column));
+                REQUIRE(writer.Open(directory.file(row)).ok());
+                REQUIRE(writer.Put(row, chunk).ok());
+                REQUIRE(writer.Finish().ok());
+                REQUIRE(database.IngestExternalFile(&column, {directory.file(row)}, {}).ok());
+            } else {
+                REQUIRE(database.Put({}, &column, row, chunk).ok());
+                REQUIRE(database.Flush({}, &column).ok());
+            }
+        }
+        REQUIRE(database.DeleteRange({}, &column, "101", std::to_string(last)).ok());
+    });
+    // Nothing compacts a log that is only read, so every other file stays in level 0.
+    const auto log = open_log(path, Mode::read_only);
+    std::set<std::string> seen;
+    const auto visit = [&](std::string_view key, std::string_view) {
+        seen.emplace(key);
+        return true;
+    };
+    const std::uint64_t before = rocksdb::get_iostats_context()->bytes_read;
+    is_forward ? log->rows(Family::snapshots, "", "9", visit)
+               : log->rows_backward(Family::snapshots, "", "9", visit);
+    const std::uint64_t read = rocksdb::get_iostats_context()->bytes_read - before;
+    const std::uint64_t stored = (last - first + 1) * chunk.size();
+    CHECK(seen == std::set<std::string>{"100", "179"});
+    CHECK(read > stored / 2);
+    CHECK(read < 5 * stored);
 }
 
 TEST_CASE("a missing or damaged CURRENT or MANIFEST is refused, and the file named") {
