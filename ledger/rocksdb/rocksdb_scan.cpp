@@ -157,9 +157,9 @@ private:
         return jumped_.ok() && seek(*rows_, goal).ok();
     }
 
-    // Every seek reads a block of each file in level 0, so this walk's first one has entered those.
-    // The other files are entered by an iterator that leaves level 0 out: during an import, it can
-    // have a thousand files, and commits would wait a minute while each is read again and again.
+    // This walk's first seek has entered the files of level 0. Each backward seek would read a
+    // block of all of them again, and an import can leave a thousand there. So the other files are
+    // entered by an iterator that leaves level 0 out.
     rocksdb::Status enter_files_before(std::string_view goal) const {
         rocksdb::ColumnFamilyMetaData all;
         database_.GetColumnFamilyMetaData(column_, &all);
