@@ -17,7 +17,7 @@ from typing import Any
 
 # One second of traffic.
 SCHEDULE = (["check", "check", "quota"] * 10 + ["revocation"]) * 5
-SECONDS_MAX = 1000
+SECONDS_MAX = 2000  # for all jobs on one ledger
 ANSWER_SECONDS = 30
 
 Stream = tuple[asyncio.StreamReader, asyncio.StreamWriter]

@@ -22,7 +22,7 @@ from harness.faulty_host import Host  # type: ignore[import-not-found]
 JOB_SECONDS = 600
 BUSY_SECONDS_MAX = 90
 QUIET_SECONDS, QUIET_SHARE = 0.5, 0.1
-# More events than the traffic writes during all jobs, so that no snapshot starts by itself.
+# The traffic takes about eight minutes to write so many events, so it seldom starts a snapshot.
 SNAPSHOT_MARGIN = 50_000
 
 Server = TypeVar("Server", bound=Keyledger)

@@ -128,11 +128,13 @@ def snapshot(site: Site) -> Job:
     def is_written() -> bool:
         return metric(site.first, "snapshots_total") > written
 
-    # Twice, because after five minutes the server may write one sooner.
-    for _ in range(2):
-        while (count := missing() - 3000) > 0:
+    # After five minutes the server may write one sooner, so the first step is repeated. Its gap is
+    # wide, because the traffic adds a hundred events a second while the servers settle.
+    for gap in (20_000, 20_000, 3000):
+        while (count := missing() - gap) > 0:
             add_keys(site.first, min(count, 10_000))
         settle(site.servers)
+    expect(missing() <= 3000, "a snapshot was written while the servers settled")
     written = metric(site.first, "snapshots_total")
     add_keys(site.first, max(1, missing() - 100))
     expect(missing() > 0 and not is_written(), "the snapshot began too early")
