@@ -42,6 +42,8 @@ class Auditor(JobCase):
         self.assert_presentable(job.page, "reports")
 
         job.click("link", "Access over a period")
+        # The list of reports has a period too.
+        expect(job.page.get_by_role("heading", name="Access over a period")).to_be_visible()
         job.select("Period", "Last 7 days")
         expect(job.page.get_by_role("row", name="Zoë")).to_contain_text("leads:write")
         rows = rows_of(job.download(button(job.page, "Download CSV")))
