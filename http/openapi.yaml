@@ -13073,7 +13073,8 @@ components:
         to:
           description: |
             With `since` or `until`: the end of the access within that range, exclusive. If the access lasted to the
-            end of the range, this is the end of the range, and the key may still work.
+            end of the range, this is the end of the range, and the key may still work. It equals `from` if the access
+            was granted and ended within one millisecond of the ledger's time.
           $ref: '#/components/schemas/Time'
         kind:
           type: string

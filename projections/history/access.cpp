@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <limits>
 #include <span>
+#include <utility>
 
 namespace keyledger { inline namespace projections {
 namespace {
@@ -268,13 +269,30 @@ std::vector<AccessItem> AccessSearch::items_of(const AccessRowKey& row, Walk wal
     return items;
 }
 
-void AccessSearch::add_period(Walk& walk, Timestamp end) {
+void AccessSearch::add_period(Walk& walk, Timestamp end, std::optional<std::uint64_t> next) {
     if (!question_.begin || !walk.since) return;
-    const Timestamp from = std::max(begun(walk.state, walk.time), question_.begin->at);
+    const Timestamp start = begun(walk.state, walk.time);
+    const Timestamp from = std::max(start, question_.begin->at);
     const auto shared_expiry = standings_.rewind(walk.state, walk.seq).expires_at;
     const Timestamp to = std::min({end, walk.state.settings.expires_at.value_or(end),
                                    shared_expiry.value_or(end)});
-    if (from >= to) return;
+    const bool is_instant =
+        next && start == end && from == end && !history_.are_of_one_command(walk.seq, *next);
+    if (from >= to && !is_instant) return;
+    // All periods of a key share one scope, which empty ones decide only if there are no others.
+    if (!is_instant && !std::exchange(walk.has_lasted, true)) {
+        walk.usable.clear();
+        walk.most_exact.clear();
+    }
+    if (!is_instant || !walk.has_lasted) note_scope(walk);
+    AblePeriod* const last = walk.periods.empty() ? nullptr : &walk.periods.back();
+    if (last && last->to == from && last->since_seq == *walk.since)
+        last->to = to;
+    else
+        walk.periods.push_back({.since_seq = *walk.since, .from = from, .to = to});
+}
+
+void AccessSearch::note_scope(Walk& walk) {
     for (std::string& part : usable_parts(walk.state, walk.scope, walk.seq))
         if (!covers(walk.usable, part)) walk.usable.push_back(std::move(part));
     // Both of one moment: the key has a row for them.
@@ -282,11 +300,6 @@ void AccessSearch::add_period(Walk& walk, Timestamp end) {
         walk.most_exact = std::move(scope);
         walk.bound_to = resource_text(walk.state.settings.resource);
     }
-    AblePeriod* const last = walk.periods.empty() ? nullptr : &walk.periods.back();
-    if (last && last->to == from && last->since_seq == *walk.since)
-        last->to = to;
-    else
-        walk.periods.push_back({.since_seq = *walk.since, .from = from, .to = to});
 }
 
 // The scope by which the key may use the one that is asked for.
@@ -392,7 +405,7 @@ bool AccessSearch::pass_event(Walk& walk, std::uint64_t seq) {
     if (!past) return false;
     KeyState& state = walk.state;
     const Timestamp time = past->event.envelope.time;
-    add_period(walk, time);
+    add_period(walk, time, seq);
     const auto* created = std::get_if<KeyCreated>(&past->event.body);
     const bool was_able = !created && is_able(state, walk.scope, seq - 1, begun(state, time));
     if (created) {

@@ -27,7 +27,7 @@ struct AccessQuestion {
     Timestamp at{};                       // at this time
     // Where it is set: at any time from there on, until before `at`.
     struct Begin {
-        std::uint64_t as_of = 0;
+        std::uint64_t as_of = 0;  // the last event before `at`
         Timestamp at{};
     };
     std::optional<Begin> begin{};
@@ -37,6 +37,8 @@ struct AccessQuestion {
 };
 
 // When a key could without a break, in the range that is asked for; `to` is excluded.
+// It is empty if the access began and ended at the same ledger time. That time stands still while a
+// clock that was set back catches up, so such access may have been long.
 struct AblePeriod {
     std::uint64_t since_seq = 0;
     Timestamp from{}, to{};
@@ -117,6 +119,7 @@ private:
         std::string bound_to{};    // its resource while it had that scope, at last
         std::uint64_t seq = 0;     // of the newest event so far
         std::vector<std::string> usable{};  // the parts of `scope` that it could use
+        bool has_lasted = false;            // some period isn't empty
     };
 
     bool asks_system() const;
@@ -135,8 +138,11 @@ private:
     std::uint64_t begin_seq() const {
         return question_.begin ? question_.begin->as_of : question_.as_of;
     }
-    // Notes when the key could between its newest event so far and `end`.
-    void add_period(Walk& walk, Timestamp end);
+    // Notes when the key could between its newest event so far and `end`, which is the time of
+    // the event `next`, or else the end of the range.
+    void add_period(Walk& walk, Timestamp end, std::optional<std::uint64_t> next = {});
+    // Notes by which scope it could then.
+    void note_scope(Walk& walk);
     // Reads on in the key's life, about `events_max` events; false if there are more.
     bool go_on(Walk& walk, const AccessRowKey& row, std::size_t events_max);
     std::vector<std::uint64_t> next_events(const Walk& walk, const AccessRowKey& row,

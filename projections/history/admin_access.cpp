@@ -98,14 +98,19 @@ void add_group_holds(AdminHolds& holds, const AccessQuestion& question, const Ed
 // Joins the parts of a range in which the same hold goes on.
 class HeldPeriods {
 public:
-    void add(const std::string& name, AccessItem item, Timestamp from, Timestamp to) {
+    // An empty part counts only if `is_instant`; see AblePeriod.
+    void add(const std::string& name, AccessItem item, Timestamp from, Timestamp to,
+             bool is_instant = false) {
         AblePeriod& period = *item.period;
+        if (period.to <= from) return;
         period = {item.since_seq, std::max(from, period.from), std::min(to, period.to)};
-        if (period.from >= period.to) return;
+        if (period.from > period.to || (period.from == period.to && !is_instant)) return;
         const auto known = newest_.find(name);
         AccessItem* last = known == newest_.end() ? nullptr : &items_[known->second];
-        if (last && last->period->to == period.from && last->since_seq == item.since_seq &&
-            last->doubt == item.doubt) {
+        const bool goes_on =
+            last && last->period->to == period.from && last->since_seq == item.since_seq;
+        if (goes_on && is_instant) return;
+        if (goes_on && last->doubt == item.doubt) {
             period.from = last->period->from;
             *last = std::move(item);
             return;
@@ -135,7 +140,9 @@ std::vector<AccessItem> follow_holds(AdminHistory& admins, const AccessQuestion&
             const bool goes_on = old != before.end() && old->second.period->to > time;
             item.since_seq = goes_on ? old->second.since_seq : *seq;
             if (question.begin) {
-                periods.add(name, item, std::max(time, question.begin->at), end);
+                const bool is_instant = !is_last && std::max(time, item.period->from) == end &&
+                                        !admins.history().are_of_one_command(*seq, *std::next(seq));
+                periods.add(name, item, std::max(time, question.begin->at), end, is_instant);
             } else if (is_last) {
                 if (question.with_pending && item.period->from > question.at)
                     item.not_before = item.period->from;

@@ -43,6 +43,7 @@ public:
     // The same for sign-on rules and edge groups.
     Seqs document_changes(std::uint64_t seq);
 
+    const History& history() const { return history_; }
     const Envelope& envelope(std::uint64_t seq);
     // An event could not be read, so no answer can be trusted.
     bool has_failed() const { return has_failed_; }

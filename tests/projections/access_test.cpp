@@ -191,6 +191,14 @@ private:
     Replayed replayed_;
 };
 
+// Also creates another administrator, because the last one can't be revoked.
+CreateKey wildcard_key(RandomHistory& history, const std::string& slug) {
+    history.commit({asked(CreateWorkspace{document("system")}), asked(new_admin(2))});
+    CreateKey create = slug == "system" ? new_admin(1) : new_key(1, slug);
+    create.scopes = {"*"};
+    return create;
+}
+
 }  // namespace
 
 TEST_CASE("who could use what is what a replay of the whole history says") {
@@ -243,16 +251,87 @@ TEST_CASE("who could at any time in a range is who could at one of its moments")
             AccessQuestion question{
                 {"w0"}, scope, {}, *past.seq_at(to - 1ms, history.tables.applied()), to};
             question.begin = AccessQuestion::Begin{
-                past.seq_at(from, history.tables.applied()).value_or(0), from};
+                past.seq_at(from - 1ms, history.tables.applied()).value_or(0), from};
             const std::vector<Period> expected = replay.periods(from, to, "w0");
             for (const std::size_t few : {1U, 1000U}) {
                 std::vector<Period> periods;
                 for (const AccessItem& item : items_of(history, question, few, few, few))
-                    periods.emplace_back(item.key, item.period->from, item.period->to);
+                    if (item.period->from != item.period->to)
+                        periods.emplace_back(item.key, item.period->from, item.period->to);
                 CHECK(joined(std::move(periods)) == expected);
             }
         }
     }
+}
+
+TEST_CASE("a range has all who could between two commands, however short that was") {
+    const std::uint64_t seed = test_seed();
+    INFO("KEYLEDGER_TEST_SEED=" << seed);
+    RandomHistory history(seed);
+    history.steps(200);
+    const History past(history.log, history.tables.use_tail());
+    const std::uint64_t last = history.tables.applied();
+    const auto envelope = [&](std::uint64_t seq) { return past.event(seq)->event.envelope; };
+    AccessQuestion question{{"w0"}, "leads:read", {}, last, envelope(last).time + 1ms};
+    question.begin = AccessQuestion::Begin{0, Timestamp{}};
+    using Grant = std::pair<KeyId, std::uint64_t>;
+    std::set<Grant> listed, instants, held;
+    for (const AccessItem& item : items_of(history, question)) {
+        listed.emplace(item.key, item.since_seq);
+        if (item.period->from == item.period->to) instants.emplace(item.key, item.since_seq);
+    }
+    Replay replay(history, "leads:read", {});
+    for (std::uint64_t seq = 0; seq <= last; ++seq) {
+        if (seq < last && envelope(seq + 1).command_events == 0) continue;
+        for (const auto& [key, owner, scope, since] : replay.answer(seq, envelope(seq).time, "w0"))
+            held.emplace(key, since);
+    }
+    CHECK_FALSE(held.empty());
+    CHECK(std::ranges::includes(listed, held));
+    CHECK(std::ranges::includes(held, instants));
+}
+
+TEST_CASE("access that is granted and ended while the time stands still is an empty period") {
+    const std::string slug = GENERATE("w0", "system");
+    RandomHistory history(1);
+    const Timestamp time = history.clock.now();
+    CreateKey create = wildcard_key(history, slug);
+    history.commit({asked(create)});
+    const std::uint64_t made = history.tables.applied();
+    history.commit({asked(SuspendKey{key_id(1)})});
+    history.commit({asked(ResumeKey{key_id(1)})});
+    const std::uint64_t resumed = history.tables.applied();
+    const auto periods_since = [&](Timestamp since) {
+        AccessQuestion question{{slug}, "keys:write", {}, history.tables.applied(), time + 1h};
+        question.begin = AccessQuestion::Begin{made - 1, since};
+        std::vector<AblePeriod> periods;
+        for (const AccessItem& item : items_of(history, question))
+            if (item.key == key_id(1)) periods.push_back(*item.period);
+        return periods;
+    };
+    using Periods = std::vector<AblePeriod>;
+    CHECK(periods_since(time) == Periods{{made, time, time}, {resumed, time, time + 1h}});
+    history.commit({asked(RevokeKey{key_id(1)})});
+    CHECK(periods_since(time) == Periods{{made, time, time}, {resumed, time, time}});
+    CHECK(periods_since(time + 1ms).empty());
+}
+
+TEST_CASE("a key whose notBefore arrives at the time of its revocation has an empty period") {
+    const std::string slug = GENERATE("w0", "system");
+    RandomHistory history(1);
+    const Timestamp time = history.clock.now() + 1h;
+    CreateKey create = wildcard_key(history, slug);
+    create.settings.not_before = time;
+    history.commit({asked(create)});
+    const std::uint64_t made = history.tables.applied();
+    history.clock.advance(1h);
+    history.commit({asked(RevokeKey{key_id(1)})});
+    AccessQuestion question{{slug}, "keys:write", {}, history.tables.applied(), time + 1h};
+    question.begin = AccessQuestion::Begin{made, time};
+    std::vector<AccessItem> items = items_of(history, question);
+    std::erase_if(items, [](const AccessItem& item) { return item.key != key_id(1); });
+    REQUIRE(items.size() == 1);
+    CHECK(items[0].period == AblePeriod{made, time, time});
 }
 
 TEST_CASE("a key that stood still for a while could before and after it") {

@@ -97,11 +97,14 @@ std::optional<AskedTime> settle(const AdminDoor& door, const TimeQuestion& asked
         const std::optional<AsOf> as_of = door.past().as_of(asked.as_of);
         return as_of ? std::optional(AskedTime{*as_of, {}}) : std::nullopt;
     }
-    const Timestamp until = asked.until.value_or(door.now());
+    // Without an end, the range includes the newest event, even if no time has passed since.
+    const std::optional<AsOf> newest = door.past().as_of(AskedMoment(door.tables().applied()));
+    if (!newest) return {};
+    const Timestamp until = asked.until.value_or(std::max(door.now(), newest->at + Duration(1)));
     const std::optional<AsOf> last = door.past().as_of(AskedMoment(until - Duration(1)));
     if (!last) return {};
     const Timestamp since = asked.since.value_or(Timestamp{});
-    const std::optional<AsOf> first = door.past().as_of(AskedMoment(since));
+    const std::optional<AsOf> first = door.past().as_of(AskedMoment(since - Duration(1)));
     return AskedTime{{.seq = last->seq, .at = until},
                      AsOf{.seq = first ? first->seq : 0, .at = since}};
 }

@@ -2,6 +2,7 @@
 
 from audit.auditor import INTEGRITY
 from audit.test_export_reports import ExportCase, cover_up, edit
+from audit.test_instant_access import SetBackCase
 from audit.test_unknown_periods import PeriodCase
 from harness.program import run_program
 
@@ -61,6 +62,19 @@ class OldAuditor(ExportCase):
         self.assertIn(omitted, self.check(folder, source))
         self.assertIn(omitted, self.check(folder, source, "--strict", status=INTEGRITY))
         self.act(pending.id, "revoke")
+
+
+class OldAuditorAfterTheClockWasSetBack(SetBackCase):
+    format = 5
+    old_audit = OldAuditor.old_audit
+
+    def test_its_folder_may_omit_access_that_took_no_time(self):
+        key, _ = self.use_and_revoke_in_no_time(self.workspace())
+        folder, source = self.new_path(), self.source()
+        self.old_audit("report", "access", *source, "--to", folder)
+        omitted = f"omits access that began and ended at one time (keyId {key.id}"
+        self.assertIn(omitted, self.check(folder, source))
+        self.assertIn(omitted, self.check(folder, source, "--strict", status=INTEGRITY))
 
 
 class OldAuditorAfterARestore(PeriodCase):

@@ -87,7 +87,7 @@ public:
         TRY(settle_moment());
         check_claimed_program();
         settle_salts();
-        folder_.lists_pending =
+        folder_.has_recent_rows =
             folder_.names_periods && (folder_.is_from_export || salts_ || servers_had_salts());
         ProgressLine progress;
         const auto written = run_report(api_, options_, api_.caller(), *this, progress);

@@ -294,9 +294,14 @@ bool ReportComparison::is_excused_check(const ReportCells& saved, const ReportCe
     return true;
 }
 
-bool ReportComparison::is_excused_omission(const ReportCells& right) const {
-    return report_ == Report::privileged && !folder_.lists_pending &&
-           cell_at(right, "why") == why_pending;
+// Describes a row that released versions leave out. Returns nothing for any other row.
+std::string ReportComparison::excused_omission(const ReportCells& right) const {
+    if (folder_.has_recent_rows) return {};
+    if (report_ == Report::privileged && cell_at(right, "why") == why_pending)
+        return "a key that wasn't valid yet";
+    if (report_ == Report::access && cell_at(right, "from") == cell_at(right, "to"))
+        return "access that began and ended at one time";
+    return {};
 }
 
 // A title ends with the unknown periods. Another version may word its beginning differently.
@@ -356,10 +361,10 @@ void ReportComparison::finish() {
             findings.differs(file_, "added " + name);
     }
     for (const auto& [identity, row] : only_recomputed_) {
-        if (is_excused_omission(row.cells)) {
+        if (const std::string omitted = excused_omission(row.cells); !omitted.empty()) {
             ++excused_count_;
-            folder_.doubt(file_, "omits a key that wasn't valid yet (" + identity +
-                                     "), as version 0.4.0 and older do");
+            folder_.doubt(
+                file_, "omits " + omitted + " (" + identity + "), as version 0.4.0 and older do");
         } else {
             findings.differs(file_,
                              "missing row " + std::to_string(row.number) + " (" + identity + ")");

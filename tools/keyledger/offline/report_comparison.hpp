@@ -28,7 +28,7 @@ struct ComparedFolder {
     ReportCells head{};
     bool is_of_other_version = false;  // which may have fewer reports and columns
     bool names_periods = true;         // as programs after 0.4.0 do
-    bool lists_pending = true;         // in `privileged`; its server too must be after 0.4.0
+    bool has_recent_rows = true;       // its server too must be after 0.4.0
     bool is_from_export = false;
     bool is_strict = false;
     bool records_inconsistency = false;  // a `bad` row that the export doesn't refute
@@ -71,7 +71,7 @@ private:
     void settle_title(const std::string& saved, std::string& right);
     bool may_have_value(const ReportCells& row, const std::string& name) const;
     bool is_excused_check(const ReportCells& saved, const ReportCells& right);
-    bool is_excused_omission(const ReportCells& right) const;
+    std::string excused_omission(const ReportCells& right) const;
     std::string without_true_trees(std::string detail) const;
 
     ComparedFolder& folder_;

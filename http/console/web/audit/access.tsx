@@ -77,7 +77,7 @@ function Span({ item, day }: { item: AccessItem; day: string }): ReactElement {
 // The key as it was when it could last: not what somebody has changed since.
 function lastMoment(item: AccessItem): string | null {
   const end = Date.parse(item.to);
-  return end > Date.now() ? null : new Date(end - 1).toISOString();
+  return end > Date.now() ? null : new Date(Math.max(end - 1, Date.parse(item.from))).toISOString();
 }
 
 interface AnswerProperties {
@@ -115,7 +115,7 @@ function Answer({ path, day, ofAdmins }: AnswerProperties): ReactElement {
         <Table
           caption={title}
           items={items}
-          keyOf={(item) => `${item.keyId} ${item.scope} ${item.from} ${item.boundTo}`}
+          keyOf={(one) => `${one.keyId} ${one.scope} ${one.from} ${one.sinceSeq} ${one.boundTo}`}
           mark={() => [day, ofAdmins]}
           columns={[
             [
