@@ -9,6 +9,7 @@ from harness.moved_clock import HOUR
 from harness.program import eventually
 from harness.terminal import TerminalCase
 from identity.sign_on_cases import SignOnCase
+from retention.erased_data import finished
 from reviews.review_steps import ReviewSteps
 from storage.backups import NOT_AUTHORISED, USAGE
 
@@ -128,8 +129,10 @@ class Records(SiemCase):
         eventually(lambda: self.events("address=127.0.4.2&refused=true"))
         self.refuse(made_up_token(), "127.0.4.3")
         erasure = {"owner": "ada", "keys": "revoke", "mentions": ["127.0.4.3"]}
-        self.assertIn(self.root.post("/v1/erasures", erasure).status, (200, 202))
+        answer = self.root.post("/v1/erasures", erasure)
+        self.assertIn(answer.status, (200, 202))
         self.restart()
+        finished(self.root, answer.json["seq"])
         left = self.events("address=127.0.4.0/24&refused=true")
         self.assertEqual([event["actor"]["address"] for event in left], ["127.0.4.9"])
         kept = self.events(f"actor={admin.id}&refused=true")
@@ -180,8 +183,10 @@ class Waiting(SignOnCase):
         for number, token in enumerate((session, own.token, other.token), 2):
             self.expect(self.server.client(token, source=f"127.0.8.{number}").get("/v1/people"))
         erasure = {"owner": person["owner"], "keys": "revoke"}
-        self.assertIn(self.root.post("/v1/erasures", erasure).status, (200, 202))
+        answer = self.root.post("/v1/erasures", erasure)
+        self.assertIn(answer.status, (200, 202))
         self.restart()
+        finished(self.root, answer.json["seq"])
         left = self.expect(self.root.get("/v1/events?address=127.0.8.0/24"))["items"]
         self.assertEqual({event["actor"]["address"] for event in left}, {"127.0.8.4"})
 
