@@ -337,6 +337,19 @@ TEST_CASE("later refunds find traded units in their new environment", "[figures]
                  {"ann.0.lines.null.test.adjustment.cost", "0"}});
 }
 
+TEST_CASE("payments that pass to traded units are adjustments", "[figures]") {
+    Story story;
+    story.plan("free", 20, Every::month, "Pacific/Auckland").plan("prepaid", 5, Every::never);
+    story.choose("prepaid").then(Act::charge, ann_test, 10).choose("");
+    story.then(Act::charge, ann_test, 16).choose("prepaid").then(Act::credit, ann, 40);
+    story.on(January / 12).then(Act::charge, ann_live, 12).then(Act::check, ann_dev, 6);
+    story.on(January / 14).choose("free").then(Act::check, ann_live, 9);
+    story.then(Act::refund, ann_dev, 10).then(Act::refund, ann_test, 41);
+    story.shows({{"ann.1.lines.prepaid.live.fromPlan", "10"},
+                 {"ann.1.lines.prepaid.live.overage", "2"},
+                 {"ann.1.lines.prepaid.live.adjustment.fromPlan", "6"}});
+}
+
 TEST_CASE("a debt that a daily plan has ended stays overage, and counts as usage", "[figures]") {
     Story story;
     story.plan("pro", 100, Every::month).plan("free", 20, Every::day);

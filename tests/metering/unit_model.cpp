@@ -195,6 +195,8 @@ struct Payer {
     std::optional<Interval> joined;  // a next plan's short period, with the following one
     std::vector<Period> periods;
     std::set<std::string> mixed_plans;  // rule 10 has dated units of one into another
+    // During a refund: units as they were, and how they are paid now.
+    std::optional<std::vector<std::pair<Unit, Paid>>> passed_payments;
 
     const Quota& quota() const { return quotas.now(); }
 
@@ -328,8 +330,20 @@ struct Payer {
     }
 
     void repay(Unit& unit, Payment payment) {
-        book(unit, unit.payment.paid, payment.paid);
+        if (passed_payments)
+            passed_payments->emplace_back(unit, payment.paid);
+        else
+            book(unit, unit.payment.paid, payment.paid);
         unit.payment = payment;
+    }
+
+    // Rule 9. The order matters if a trade has left a line fewer units than it must change.
+    void book_passed_payments() {
+        std::ranges::stable_sort(*passed_payments, {}, [](const std::pair<Unit, Paid>& one) {
+            return std::pair(one.first.payment.paid != overage, one.first.time);
+        });
+        for (const auto& [unit, paid] : *passed_payments) book(unit, unit.payment.paid, paid);
+        passed_payments.reset();
     }
 
     // Rule 10, for a customer's units, and the order of those with the same time.
@@ -631,6 +645,7 @@ struct Payer {
         journal.entries.push_back({time, -amount});
         if (!is_customer(who)) return undo_payments(used, amount, window_start(time), now);
         place_debts();
+        passed_payments.emplace();
         std::vector<Unit> taken;
         const Time previous = rounded(around(billing, around(billing, now).from - 1ms).from);
         const std::string named = parties.at(user.who).environment;
@@ -659,6 +674,7 @@ struct Payer {
             }
         }
         pay_debt(now);
+        book_passed_payments();
         for (const Unit& unit : taken) book(unit, unit.payment.paid, {}, named);
         trade(taken, named);
     }
