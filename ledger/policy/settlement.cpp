@@ -58,16 +58,16 @@ LotList Settlement::ask(const LotFilter& filter, std::uint64_t enough, Timestamp
                                                        .asked = UnitsAsked::lots,
                                                        .filter = filter,
                                                        .cuts = cuts_});
-    // A trade can leave two environments in a bucket that was read whole, which hides their order.
+    // A trade or a late report can put a second environment into a bucket that was read whole,
+    // which hides their order.
     const std::size_t cuts = cuts_.size();
-    const Lot* before = nullptr;
+    const Lot* bucket = nullptr;
     for (const Lot& lot : answer.lots.all()) {
-        if (!filter.matches(lot) || lot.first == lot.last || lot.paid == Paid::unstated) continue;
-        const Timestamp cut = lot.first + Duration(1);
-        if (before && before->first == lot.first && before->environment != lot.environment &&
-            std::ranges::count(cuts_, cut) == 0)
-            cuts_.push_back(cut);
-        before = &lot;
+        if (!filter.matches(lot) || lot.paid == Paid::unstated) continue;
+        if (bucket && lot.first <= bucket->last && lot.environment != bucket->environment &&
+            std::ranges::count(cuts_, bucket->first + Duration(1)) == 0)
+            cuts_.push_back(bucket->first + Duration(1));
+        if (lot.first != lot.last) bucket = &lot;
     }
     if (cuts_.size() > cuts) return ask(filter, enough, since);
     quota_changes_ = std::move(answer.changes);

@@ -350,6 +350,19 @@ TEST_CASE("payments that pass to traded units are adjustments", "[figures]") {
                  {"ann.1.lines.prepaid.live.adjustment.fromPlan", "6"}});
 }
 
+TEST_CASE("a late report in a refund's batch keeps its place among the units", "[figures]") {
+    Story story;
+    story.plan("prepaid", 5, Every::never).choose("prepaid").then(Act::charge, ann_live, 5);
+    story.on(January / 6, 22h + 35min).then(Act::set_expiry, bob).then(Act::charge, ann_dev, 15);
+    const Time earlier = Date(2027y / January / 6) + 22h + 35min + 1ms;
+    story.on(January / 6, 22h + 39min);
+    story.then({.act = Act::report, .who = ann_test, .units = 9, .time = earlier});
+    Step refund{Act::refund, ann_live, 5};
+    refund.joins_batch = true;
+    story.then(refund).shows(
+        {{"ann.0.lines.prepaid.dev.fromPlan", "5"}, {"ann.0.lines.prepaid.test.overage", "9"}});
+}
+
 TEST_CASE("a debt that a daily plan has ended stays overage, and counts as usage", "[figures]") {
     Story story;
     story.plan("pro", 100, Every::month).plan("free", 20, Every::day);
