@@ -98,17 +98,22 @@ struct Unit {
 };
 
 // The key 0 is the customer. The only new period begins in February.
-void refund_one(std::vector<Unit>& units, std::uint32_t key) {
+void refund(std::vector<Unit>& units, std::uint32_t key, std::uint64_t count) {
     const Timestamp february = std::chrono::sys_days(2027y / 2 / 1);
-    auto taken = units.rbegin();
-    if (const auto own = std::ranges::find(taken, units.rend(), key, &Unit::key);
-        own != units.rend()) {
-        if (own->time < february && taken->time >= february)
-            own->key = taken->key;
-        else
-            taken = own;
+    std::uint64_t of_other = 0;
+    for (; count > 0; --count) {
+        auto taken = units.rbegin();
+        const auto own = std::ranges::find(taken, units.rend(), key, &Unit::key);
+        if (own != units.rend() && (own->time >= february || taken->time < february)) taken = own;
+        if (taken->key != key) ++of_other;
+        units.erase(std::prev(taken.base()));
     }
-    units.erase(std::prev(taken.base()));
+    // Only units that remain after the whole refund are traded.
+    for (auto unit = units.rbegin(); unit != units.rend() && of_other > 0; ++unit) {
+        if (unit->key != key) continue;
+        unit->key = 3 - key;
+        --of_other;
+    }
 }
 
 TEST_CASE("a key's refund trades units from before the split", "[sum]") {
@@ -150,7 +155,7 @@ TEST_CASE("a busy customer's sum is exact for any start and any end of the log",
         shop.commit(RefundKey{key == 0 ? shop.ann() : key_id(key), left});
         left = std::min<std::uint64_t>({left, units.size(), key == 0 ? left : used[key]});
         if (key != 0) used[key] -= left;
-        for (; left > 0; --left) refund_one(units, key);
+        refund(units, key, left);
         for (const std::uint32_t one : {1U, 2U})
             REQUIRE(shop.billed[Shop::environment_of(one)].total() ==
                     std::ranges::count(units, one, &Unit::key));
