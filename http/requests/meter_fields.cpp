@@ -117,8 +117,8 @@ std::vector<NamedLimit> read_named_limits(const JsonField& field) {
 std::vector<OwnLimit> read_own_limits(const JsonField& field) {
     std::vector<OwnLimit> limits;
     for (const JsonField& entry : entries_by_meter_name(field, named_limits_max)) {
-        OwnLimit own = *read_object<OwnLimit>(entry, read_limit_parts);
-        if (own.parts != 0) limits.push_back(std::move(own));
+        std::optional<OwnLimit> own = read_object<OwnLimit>(entry, read_limit_parts);
+        if (own && own->parts != 0) limits.push_back(*std::move(own));
     }
     return limits;
 }

@@ -10,6 +10,7 @@
 #include "projections/tables/tables.hpp"
 #include "replication/edges/rate_shares.hpp"
 
+#include <cassert>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -152,6 +153,7 @@ struct Check {
         return limit.is_shared ? *account->entry : *key;
     }
     const KeyUse& use_of(const AppliedLimit& limit) const {
+        assert(account || !limit.is_shared);
         return limit.is_shared ? account->use : use;
     }
     // When its window ends; Timestamp::max() if it never does.
