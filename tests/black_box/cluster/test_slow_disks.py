@@ -136,6 +136,8 @@ class SlowDiskCase(ClusterCase):
                 time.sleep(budget(QUICK_SECONDS, QUICK_LEASE_SECONDS + delay))
             finally:
                 slow.host_below.heal()
+            # Otherwise the next round would begin with two slow voters, which are a majority.
+            slow.host_below.wait_for_slow_syncs()
             self.cluster.wait_until_applied()
         return wrong
 

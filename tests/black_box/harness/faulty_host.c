@@ -15,6 +15,7 @@
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/time.h>
@@ -70,10 +71,18 @@ int unlink(const char* path) {
     return real(path);
 }
 
+// The lock lets a test wait for this delay. It comes first, so that none begins after that wait.
+static void delay_sync(void) {
+    const int lock = open(getenv("TEST_HOST_FILE"), O_RDONLY | O_CLOEXEC);
+    flock(lock, LOCK_SH);
+    const struct timespec longer = moved((struct timespec){0}, host->sync_milliseconds);
+    nanosleep(&longer, NULL);
+    close(lock);
+}
+
 // What is written is in the kernel by then; whether it is on the disk, nobody knows.
 static int sync_with(int (*sync)(int), int file) {
-    const struct timespec longer = moved((struct timespec){0}, host->sync_milliseconds);
-    if (host->sync_milliseconds > 0) nanosleep(&longer, NULL);
+    if (host->sync_milliseconds > 0) delay_sync();
     if (host->sync_error == 0) return sync(file);
     errno = (int)host->sync_error;
     return -1;

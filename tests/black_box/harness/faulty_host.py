@@ -6,6 +6,7 @@ run, and a file that it looks into at each call: so a fault begins and ends whil
 
 import atexit
 import errno
+import fcntl
 import os
 import pathlib
 import shutil
@@ -54,6 +55,11 @@ class Host:
         """The disk is good again. The clock stays where it is."""
         self.sync_longer, self.sync_error, self.last_change = 0, 0, 0
         self._write()
+
+    def wait_for_slow_syncs(self):
+        """Waits for the syncs that began before `heal`, which still take their whole delay."""
+        with open(self.path, "rb") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
 
     def slow_disk(self, seconds):
         """Each sync takes so much longer."""
