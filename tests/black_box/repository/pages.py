@@ -252,8 +252,8 @@ class Reader:
         return Outcome(None if has_ended() else 0, "\n".join(self.app.lines), log.read_text())
 
     def have_server(self):
-        """For pages that a reader comes to with a server: its ledger is in /var/lib/keyledger."""
-        outcome = self.serve("keyledger serve --dev --profile hostreach")
+        """Starts the server of the quick start, with its ledger in /var/lib/keyledger."""
+        outcome = self.serve("keyledger serve --dev --demo")
         if outcome.code != 0:
             raise HarnessError(outcome)
         (ledger,) = self.directory.glob("tmp/keyledger-dev-*")
