@@ -2,13 +2,31 @@
 
 import json
 
+from cluster.test_clock_jumps import ClusterWithClocks
 from harness.cases import MovedClockCase
+from harness.cluster import QUICK_ELECTION, settled
+from harness.cluster_cases import ClusterCase
+from harness.identity_provider import SERVE_FLAGS, FakeProvider, session_of
 from harness.moved_clock import HOUR
 from harness.program import eventually
+from retention.aged_ledger import BUNDLE, import_keys, is_removed
+from retention.erased_data import finished
+from retention.pruned_case import PrunedCase
 
 from audit.auditor import INTEGRITY
 from audit.test_export_reports import ExportCase, cover_up, edit
 from audit.test_pending_access import LATER
+from audit.test_unknown_periods import PeriodCase
+
+EVER = "/v1/access?since=2025-01-01"
+
+
+def instants(rows):
+    return [row for row in rows if row["from"] == row["to"]]
+
+
+def ids(rows):
+    return [row["keyId"] for row in rows]
 
 
 class SetBackCase(MovedClockCase, ExportCase):
@@ -28,6 +46,11 @@ class SetBackCase(MovedClockCase, ExportCase):
         later = self.key(home).document["seq"]
         eventually(lambda: self.checkpoint_size() > later)
         return key, admin
+
+    def served(self, query="", **named):
+        page = self.expect(self.root.get(f"{EVER}&limit=1000{query}", **named))
+        self.assertIsNone(page["nextCursor"])
+        return page["items"]
 
 
 class ClockSetBack(SetBackCase):
@@ -56,9 +79,7 @@ class ClockSetBack(SetBackCase):
         for key in pending:
             self.expect(self.root.patch(f"/v1/keys/{key.id}", {"notBefore": None}))
             self.act(key.id, "revoke")
-        items = self.expect(self.root.get("/v1/access?limit=1000&since=2025-01-01"))["items"]
-        instants = {item["keyId"] for item in items if item["from"] == item["to"]}
-        self.assertLessEqual({key.id for key in pending}, instants)
+        self.assertLessEqual({key.id for key in pending}, set(ids(instants(self.served()))))
 
     def test_a_lasting_period_keeps_its_own_scope(self):
         home = self.workspace()
@@ -80,3 +101,150 @@ class ClockSetBack(SetBackCase):
         edit(folder / "access.json", lambda saved: saved.update(items=kept))
         cover_up(folder)
         self.assertRegex(self.check(folder, source, status=INTEGRITY), f"missing row.*{key.id}")
+
+    def test_a_bound_admin_sees_only_the_rows_of_its_workspace(self):
+        home = self.workspace()
+        resource = {"kind": "workspace", "id": home}
+        bound = self.admin(["events:read", "keys:read"], resource=resource)
+        own, _ = self.use_and_revoke_in_no_time(home)
+        self.use_and_revoke_in_no_time(self.workspace())
+        self.assertEqual(ids(instants(self.served(token=bound.token))), [own.id])
+        self.assertEqual(ids(instants(self.items("access", token=bound.token))), [own.id])
+        self.problem(self.root.get(f"{EVER}&workspace=system", token=bound.token), 404)
+
+    def test_small_pages_keep_rows_that_differ_only_in_their_grant(self):
+        home = self.workspace()
+        self.stop_time()
+        keys = self.key(home, scopes=["a:read", "b:read"]), self.admin(["keys:read", "events:read"])
+        for key in keys:
+            for action in ("suspend", "resume", "revoke"):
+                self.act(key.id, action)
+        self.clock.move(HOUR + 1)
+        # A fixed end gives both walks the same `to` for the keys that still work.
+        until = f"&until={self.key(home).document['createdAt']}"
+        paged, cursor = [], ""
+        while cursor is not None:
+            page = self.expect(self.root.get(f"{EVER}&limit=1{until}{cursor}"))
+            paged += page["items"]
+            cursor = page["nextCursor"] and f"&cursor={page['nextCursor']}"
+        self.assertEqual(paged, self.served(until))
+        for key in keys:
+            grants = [(r["scope"], r["sinceSeq"]) for r in instants(paged) if r["keyId"] == key.id]
+            self.assertEqual((len(grants), len(set(grants))), (4, 4), grants)
+        self.check(self.save("access"), self.source(), "--strict")
+
+    def test_an_erasure_leaves_the_rows_without_their_personal_values(self):
+        personal = {"name": "Lovelace's", "owner": "lovelace", "reason": "Lovelace asked"}
+        home = self.workspace()
+        self.stop_time()
+        keys = self.key(home, scopes=["*"], **personal), self.admin(["*"], **personal)
+        for key in keys:
+            self.act(key.id, "revoke")
+        self.clock.move(HOUR + 1)
+
+        def values(rows):
+            found = {row["keyId"]: row for row in instants(rows)}
+            return [{name: found[key.id][name] for name in personal} for key in keys]
+
+        self.assertEqual(values(self.served()), [personal] * 2)
+        before = self.save("access")
+        erasure = self.root.post("/v1/erasures", {"owner": "lovelace"})
+        finished(self.root, erasure.json["seq"])
+        for rows in (self.served(), self.items("access")):
+            self.assertEqual(values(rows), [dict.fromkeys(personal)] * 2)
+        after = self.save("access")
+        for path in after.iterdir():
+            self.assertNotIn("lovelace", path.read_text().lower(), path.name)
+        source = self.source()
+        for folder in (before, after):
+            self.check(folder, source, "--strict")
+
+
+class SignIns(SetBackCase):
+    arguments = SERVE_FLAGS
+
+    def test_links_and_sessions_are_listed_with_their_holders(self):
+        provider = FakeProvider()
+        self.addCleanup(provider.close)
+        provider.now = self.clock.now
+        self.expect(self.root.put("/v1/identity", provider.document("http://127.0.0.1:8470")))
+        admin = self.admin(["keys:read"])
+        self.stop_time()
+        link = self.expect(self.root.post("/v1/sessions", {"link": True}, token=admin.token), 201)
+        of_link = session_of(self.root.post("/v1/sessions", {}, token=link["code"]))
+        of_person = provider.session(self.anonymous)
+        person = self.expect(self.root.get("/v1/session", token=of_person))["identity"]["id"]
+        for session in (of_link, of_person):
+            self.expect(self.root.delete("/v1/session", token=session), 204)
+        self.clock.move(HOUR + 1)
+        rows = instants(self.served("&workspace=system&scope=keys:read"))
+        self.assertCountEqual(
+            [(row["kind"], row["holder"]["id"]) for row in rows],
+            [("link", admin.id), ("session", admin.id), ("session", person)],
+        )
+        self.check(self.save("access"), self.source(), "--strict")
+
+
+class AfterARestore(SetBackCase, PeriodCase):
+    def test_the_rows_are_the_same(self):
+        keys = self.use_and_revoke_in_no_time(self.workspace())
+        rows = instants(self.items("access"))
+        self.assertCountEqual(ids(rows), [key.id for key in keys])
+        backup = self.back_up()
+        self.restore(backup, "--log-key", self.signing_key, environment=self.clock.environment)
+        self.assertEqual(instants(self.items("access")), rows)
+        self.check(self.save("access"), self.source(), "--strict")
+
+
+class AfterRetention(SetBackCase):
+    retention, wait_for_removal = PrunedCase.retention, PrunedCase.wait_for_removal
+
+    def test_the_rows_outlast_the_record_of_the_check(self):
+        home = self.workspace(slug="aged")
+        keys = self.use_and_revoke_in_no_time(home)
+        rows = instants(self.served())
+        self.assertCountEqual(ids(rows), [key.id for key in keys])
+        (check,) = self.expect(self.root.get(f"/v1/events?type=KeysUsed&key={keys[0].id}"))["items"]
+        # Only whole bundles of events are removed.
+        import_keys(self.root, "later", BUNDLE)
+        self.expect(self.root.put("/v1/ledger/retention", {"details": "1d"}))
+        eventually(lambda: self.retention()["summary"], 20, "a summary")
+        self.wait_for_removal()
+        eventually(lambda: is_removed(self.root, check["seq"]), 20, "the removal of the check")
+        self.assertEqual(instants(self.served()), rows)
+        self.check(self.save("access"), self.source("--allow-removed"))
+
+
+class OnEveryNode(ClusterCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = ClusterWithClocks(arguments=QUICK_ELECTION)
+        cls.addClassCleanup(cls.cluster.close)
+
+    def revoke_at_once(self, node, home):
+        key = self.key(node, home, scopes=["*"])
+        self.expect(settled(node.root().post, f"/v1/keys/{key.id}:revoke", {}))
+        return key.id
+
+    def assert_all_list(self, home, keys):
+        self.cluster.wait_until_applied()
+        pages = [node.patient_root().get(f"{EVER}&workspace={home}") for node in self.cluster.nodes]
+        first, *others = (instants(self.expect(page)["items"]) for page in pages)
+        self.assertCountEqual(ids(first), keys)
+        self.assertEqual(others, [first, first])
+
+    def test_the_rows_are_the_same_under_each_leader(self):
+        home = self.workspace(self.cluster.wait_for_leader())
+        for node in self.cluster.nodes:
+            node.stop()
+        for node in self.cluster.nodes:
+            node.clock.move(-HOUR)
+            node.start()
+        leader = self.cluster.wait_for_leader()
+        self.cluster.wait_until_applied()
+        first = self.revoke_at_once(leader, home)
+        self.assert_all_list(home, [first])
+        leader.stop()
+        second = self.revoke_at_once(self.cluster.wait_for_leader(other_than=leader), home)
+        leader.start()
+        self.assert_all_list(home, [first, second])
