@@ -4,6 +4,7 @@ from audit.auditor import INTEGRITY
 from audit.test_export_reports import ExportCase, cover_up, edit
 from audit.test_instant_access import SetBackCase
 from audit.test_unknown_periods import PeriodCase
+from harness.cases import seconds_of, wait_past
 from harness.program import run_program
 
 from upgrade.released import ALL_RELEASES
@@ -15,7 +16,10 @@ class OldAuditor(ExportCase):
     format = 5
 
     def setUp(self):
-        self.act(self.key(self.workspace(), scopes=["a:read"]).id, "revoke")
+        key = self.key(self.workspace(), scopes=["a:read"])
+        # The released verifier rejects a row of access that ended in the millisecond of its grant.
+        wait_past(seconds_of(key.document["createdAt"]))
+        self.act(key.id, "revoke")
 
     def old_audit(self, *arguments, status=0):
         environment = self.environment()
