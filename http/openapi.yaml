@@ -7185,6 +7185,15 @@ paths:
             combined with `since` or `until`.
           schema:
             type: boolean
+        - name: includeInstants
+          in: query
+          description: |
+            If true, a range also has the access that was granted and ended within one millisecond of the ledger's
+            time, as items whose `from` equals their `to`. Set it for an audit: the ledger's time stands still while
+            a clock that was set back catches up, so such access can have been long. With `scope`, these items can
+            be on another page than the key's other periods.
+          schema:
+            type: boolean
       responses:
         '200':
           description: One page, sorted by workspace, scope and key.
@@ -13073,8 +13082,8 @@ components:
         to:
           description: |
             With `since` or `until`: the end of the access within that range, exclusive. If the access lasted to the
-            end of the range, this is the end of the range, and the key may still work. It equals `from` if the access
-            was granted and ended within one millisecond of the ledger's time.
+            end of the range, this is the end of the range, and the key may still work. It equals `from` in the items
+            that `includeInstants` adds.
           $ref: '#/components/schemas/Time'
         kind:
           type: string

@@ -8,6 +8,7 @@ add_library(projections STATIC
     history/admin_access.cpp
     history/admin_explanation.cpp
     history/admin_history.cpp
+    history/command_bounds.cpp
     indexes/access_rows.cpp
     replay/derived_check.cpp
     history/descendant_search.cpp

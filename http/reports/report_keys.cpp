@@ -220,6 +220,16 @@ Called<> add_access(ReportRun& run, ReportWriter& writer, const Parameters& time
     return {};
 }
 
+// Also sets the parameter `include`, unless the server refuses it, as 0.4.0 and older do.
+Called<> add_access_including(const char* include, ReportRun& run, ReportWriter& writer,
+                              const Parameters& time, AccessRow row) {
+    Parameters with_more = time;
+    with_more.emplace_back(include, "true");
+    Called<> added = add_access(run, writer, with_more, row);
+    if (added || added.error().status != 400 || writer.count() > 0) return added;
+    return add_access(run, writer, time, row);
+}
+
 std::optional<JsonValue> access_period_item(const JsonValue& access, const std::string& workspace,
                                             bool /*was_asked_for*/) {
     JsonValue item = json_object();
@@ -268,15 +278,11 @@ Called<> run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
 }
 
 Called<> run_privileged_report(ReportRun& run, ReportWriter& writer) {
+    const Parameters moment{{"asOf", run.source.as_of}};
     // With scopes, the question is who could use them then. Without, it is which keys are risky,
     // and that includes those that will start to work by themselves.
-    if (run.source.scopes.empty()) {
-        const Parameters with_pending{{"asOf", run.source.as_of}, {"includePending", "true"}};
-        Called<> added = add_access(run, writer, with_pending, privileged_item);
-        // Version 0.4.0 and older refuse that parameter.
-        if (added || added.error().status != 400 || writer.count() > 0) return added;
-    }
-    return add_access(run, writer, {{"asOf", run.source.as_of}}, privileged_item);
+    if (!run.source.scopes.empty()) return add_access(run, writer, moment, privileged_item);
+    return add_access_including("includePending", run, writer, moment, privileged_item);
 }
 
 Called<> run_access_report(ReportRun& run, ReportWriter& writer) {
@@ -286,8 +292,8 @@ Called<> run_access_report(ReportRun& run, ReportWriter& writer) {
     if (since >= until)
         return call_failure("the period must begin in the past, before its end",
                             FailureKind::usage);
-    return add_access(run, writer, {{"since", to_rfc3339(since)}, {"until", to_rfc3339(until)}},
-                      access_period_item);
+    const Parameters period{{"since", to_rfc3339(since)}, {"until", to_rfc3339(until)}};
+    return add_access_including("includeInstants", run, writer, period, access_period_item);
 }
 
 }}  // namespace keyledger::http

@@ -242,63 +242,88 @@ std::vector<AccessItem> AccessSearch::judged(const AccessRowKey& row, std::size_
 }
 
 std::vector<AccessItem> AccessSearch::items_of(const AccessRowKey& row, Walk walk) {
-    std::vector<AccessItem> items;
     const Timestamp at = question_.with_pending ? begun(walk.state, question_.at) : question_.at;
     if (question_.begin) {
         add_period(walk, question_.at);
+        trim_instants(walk);
     } else if (walk.since && is_able(walk.state, walk.scope, question_.as_of, at)) {
-        walk.periods.push_back(
-            {.since_seq = *walk.since, .from = question_.at, .to = question_.at});
-        walk.most_exact = most_exact(walk.state);
-        walk.usable = usable_parts(walk.state, walk.scope, question_.as_of);
+        walk.lasting = {
+            .periods = {{.since_seq = *walk.since, .from = question_.at, .to = question_.at}},
+            .most_exact = most_exact(walk.state),
+            .usable = usable_parts(walk.state, walk.scope, question_.as_of)};
     }
-    // Another of its scopes says it more exactly: that one's row has the items.
-    if (question_.scope && row.scope != walk.most_exact) return items;
-    // Likewise of the resources that it was bound to, one after the other.
-    if (question_.begin && row.resource != walk.bound_to) return items;
-    for (const AblePeriod& period : walk.periods) {
-        std::optional<AccessItem> item = item_of(row, walk.state, period.since_seq);
-        if (!item) continue;
-        if (question_.begin)
-            item->period = period;
-        else if (at > question_.at)
-            item->not_before = at;
-        if (!covers(walk.usable, walk.scope)) item->limited_to = in_canonical_order(walk.usable);
-        items.push_back(std::move(*item));
-    }
+    std::vector<AccessItem> items;
+    const auto add_items = [&](const Holding& holding) {
+        // Another of its scopes says it more exactly: that one's row has the items.
+        if (question_.scope && row.scope != holding.most_exact) return;
+        // Likewise of the resources that it was bound to, one after the other.
+        if (question_.begin && row.resource != holding.bound_to) return;
+        for (const AblePeriod& period : holding.periods) {
+            std::optional<AccessItem> item = item_of(row, walk.state, period.since_seq);
+            if (!item) continue;
+            if (question_.begin)
+                item->period = period;
+            else if (at > question_.at)
+                item->not_before = at;
+            if (!covers(holding.usable, walk.scope))
+                item->limited_to = in_canonical_order(holding.usable);
+            items.push_back(std::move(*item));
+        }
+    };
+    std::ranges::for_each(walk.instants, add_items);
+    add_items(walk.lasting);
+    if (!walk.instants.empty())
+        std::ranges::stable_sort(items, {}, [](const auto& item) { return item.period->from; });
     return items;
 }
 
-void AccessSearch::add_period(Walk& walk, Timestamp end, std::optional<std::uint64_t> next) {
+void AccessSearch::add_period(Walk& walk, Timestamp end) {
     if (!question_.begin || !walk.since) return;
-    const Timestamp start = begun(walk.state, walk.time);
-    const Timestamp from = std::max(start, question_.begin->at);
+    const Timestamp from = std::max(begun(walk.state, walk.time), question_.begin->at);
     const auto shared_expiry = standings_.rewind(walk.state, walk.seq).expires_at;
     const Timestamp to = std::min({end, walk.state.settings.expires_at.value_or(end),
                                    shared_expiry.value_or(end)});
-    const bool is_instant =
-        next && start == end && from == end && !history_.are_of_one_command(walk.seq, *next);
-    if (from >= to && !is_instant) return;
-    // All periods of a key share one scope, which empty ones decide only if there are no others.
-    if (!is_instant && !std::exchange(walk.has_lasted, true)) {
-        walk.usable.clear();
-        walk.most_exact.clear();
-    }
-    if (!is_instant || !walk.has_lasted) note_scope(walk);
-    AblePeriod* const last = walk.periods.empty() ? nullptr : &walk.periods.back();
-    if (last && last->to == from && last->since_seq == *walk.since)
-        last->to = to;
+    if (from >= to) return;
+    note_scope(walk, walk.lasting);
+    std::vector<AblePeriod>& periods = walk.lasting.periods;
+    if (!periods.empty() && periods.back().to == from && periods.back().since_seq == *walk.since)
+        periods.back().to = to;
     else
-        walk.periods.push_back({.since_seq = *walk.since, .from = from, .to = to});
+        periods.push_back({.since_seq = *walk.since, .from = from, .to = to});
 }
 
-void AccessSearch::note_scope(Walk& walk) {
+void AccessSearch::add_instant(Walk& walk, std::uint64_t next, Timestamp time) {
+    if (!question_.with_instants || !question_.begin || !walk.since) return;
+    if (begun(walk.state, walk.time) != time || time < question_.begin->at) return;
+    const std::size_t read_before = commands_.events_read();
+    const bool is_unseen = commands_.are_of_one_command(walk.seq, next);
+    events_read_ += commands_.events_read() - read_before;
+    if (is_unseen) return;
+    const AblePeriod period{.since_seq = *walk.since, .from = time, .to = time};
+    if (walk.instants.empty() || walk.instants.back().periods.front() != period)
+        walk.instants.push_back({.periods = {period}});
+    note_scope(walk, walk.instants.back());
+}
+
+void AccessSearch::note_scope(const Walk& walk, Holding& holding) {
     for (std::string& part : usable_parts(walk.state, walk.scope, walk.seq))
-        if (!covers(walk.usable, part)) walk.usable.push_back(std::move(part));
+        if (!covers(holding.usable, part)) holding.usable.push_back(std::move(part));
     // Both of one moment: the key has a row for them.
-    if (std::string scope = most_exact(walk.state); scope >= walk.most_exact) {
-        walk.most_exact = std::move(scope);
-        walk.bound_to = resource_text(walk.state.settings.resource);
+    if (std::string scope = most_exact(walk.state); scope >= holding.most_exact) {
+        holding.most_exact = std::move(scope);
+        holding.bound_to = resource_text(walk.state.settings.resource);
+    }
+}
+
+void AccessSearch::trim_instants(Walk& walk) {
+    const Holding& lasting = walk.lasting;
+    const auto is_said = [&](const std::string& part) { return covers(lasting.usable, part); };
+    for (Holding& instant : walk.instants) {
+        const std::uint64_t grant = instant.periods.front().since_seq;
+        if (!std::ranges::binary_search(lasting.periods, grant, {}, &AblePeriod::since_seq))
+            continue;
+        std::erase_if(instant.usable, is_said);
+        if (instant.usable.empty()) instant.periods.clear();
     }
 }
 
@@ -405,7 +430,8 @@ bool AccessSearch::pass_event(Walk& walk, std::uint64_t seq) {
     if (!past) return false;
     KeyState& state = walk.state;
     const Timestamp time = past->event.envelope.time;
-    add_period(walk, time, seq);
+    add_period(walk, time);
+    add_instant(walk, seq, time);
     const auto* created = std::get_if<KeyCreated>(&past->event.body);
     const bool was_able = !created && is_able(state, walk.scope, seq - 1, begun(state, time));
     if (created) {

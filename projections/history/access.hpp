@@ -4,6 +4,7 @@
 
 #include "projections/history/account_standings.hpp"
 #include "projections/history/admin_history.hpp"
+#include "projections/history/command_bounds.hpp"
 #include "projections/history/history.hpp"
 #include "projections/indexes/access_rows.hpp"
 #include "projections/tables/tables.hpp"
@@ -34,6 +35,7 @@ struct AccessQuestion {
     bool only_wildcards = false;  // an empty list that grants everything counts as one
     // At a moment: also the keys that lack nothing but the arrival of their `notBefore`.
     bool with_pending = false;
+    bool with_instants = false;  // in a range: also the empty periods; see AblePeriod
 };
 
 // When a key could without a break, in the range that is asked for; `to` is excluded.
@@ -108,18 +110,23 @@ private:
         std::string group;  // the row key without its seq
         bool granted = false;
     };
+    // Periods of a key that are listed with the same scope.
+    struct Holding {
+        std::vector<AblePeriod> periods{};
+        std::string most_exact{};           // of the scopes by which it could in these periods
+        std::string bound_to{};             // its resource while it had that scope, at last
+        std::vector<std::string> usable{};  // the parts of the asked scope that it could use
+    };
     // A key's life as far as it was read, with what its workspace made of an empty list meanwhile.
     struct Walk {
         std::string scope;                   // that is asked of the key
         KeyState state;                      // as it stood then; its revision is 0 at the start
         std::optional<std::uint64_t> since;  // by which event it had come to be able to
         Timestamp time{};                    // of the newest event so far
-        std::vector<AblePeriod> periods{};
-        std::string most_exact{};  // of the scopes by which it could in these periods
-        std::string bound_to{};    // its resource while it had that scope, at last
-        std::uint64_t seq = 0;     // of the newest event so far
-        std::vector<std::string> usable{};  // the parts of `scope` that it could use
-        bool has_lasted = false;            // some period isn't empty
+        std::uint64_t seq = 0;               // of the newest event so far
+        Holding lasting{};
+        // One for each empty period, so that asking for those changes no other item.
+        std::vector<Holding> instants{};
     };
 
     bool asks_system() const;
@@ -138,11 +145,14 @@ private:
     std::uint64_t begin_seq() const {
         return question_.begin ? question_.begin->as_of : question_.as_of;
     }
-    // Notes when the key could between its newest event so far and `end`, which is the time of
-    // the event `next`, or else the end of the range.
-    void add_period(Walk& walk, Timestamp end, std::optional<std::uint64_t> next = {});
-    // Notes by which scope it could then.
-    void note_scope(Walk& walk);
+    // Notes when the key could between its newest event so far and `end`.
+    void add_period(Walk& walk, Timestamp end);
+    // Notes that it could until the event `next`, if no time has passed before that event.
+    void add_instant(Walk& walk, std::uint64_t next, Timestamp time);
+    // Notes by which scope it could after its newest event so far.
+    void note_scope(const Walk& walk, Holding& holding);
+    // Removes from the instants what a period that lasted from the same grant already says.
+    static void trim_instants(Walk& walk);
     // Reads on in the key's life, about `events_max` events; false if there are more.
     bool go_on(Walk& walk, const AccessRowKey& row, std::size_t events_max);
     std::vector<std::uint64_t> next_events(const Walk& walk, const AccessRowKey& row,
@@ -162,6 +172,7 @@ private:
     const Tables& tables_;
     AccountStandings standings_{history_, tables_};
     AdminHistory admins_{history_, tables_};
+    CommandBounds commands_{history_};
     AccessQuestion question_;
     std::vector<std::pair<std::string, std::string>> ranges_;  // ascending, apart
     std::size_t range_ = 0;

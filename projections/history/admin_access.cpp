@@ -140,8 +140,10 @@ std::vector<AccessItem> follow_holds(AdminHistory& admins, const AccessQuestion&
             const bool goes_on = old != before.end() && old->second.period->to > time;
             item.since_seq = goes_on ? old->second.since_seq : *seq;
             if (question.begin) {
-                const bool is_instant = !is_last && std::max(time, item.period->from) == end &&
-                                        !admins.history().are_of_one_command(*seq, *std::next(seq));
+                const bool is_instant =
+                    question.with_instants && !is_last &&
+                    std::max(time, item.period->from) == end &&
+                    !admins.commands().are_of_one_command(*seq, *std::next(seq));
                 periods.add(name, item, std::max(time, question.begin->at), end, is_instant);
             } else if (is_last) {
                 if (question.with_pending && item.period->from > question.at)

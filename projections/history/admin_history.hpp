@@ -4,6 +4,7 @@
 
 #include "ledger/rules/admin_grants.hpp"
 #include "ledger/rules/edges.hpp"
+#include "projections/history/command_bounds.hpp"
 #include "projections/history/history.hpp"
 #include "projections/tables/tables.hpp"
 
@@ -43,11 +44,11 @@ public:
     // The same for sign-on rules and edge groups.
     Seqs document_changes(std::uint64_t seq);
 
-    const History& history() const { return history_; }
+    CommandBounds& commands() { return commands_; }
     const Envelope& envelope(std::uint64_t seq);
     // An event could not be read, so no answer can be trusted.
     bool has_failed() const { return has_failed_; }
-    std::size_t events_read() const { return envelopes_.size(); }
+    std::size_t events_read() const { return envelopes_.size() + commands_.events_read(); }
 
 private:
     struct Life {
@@ -63,6 +64,7 @@ private:
 
     const History& history_;
     const Tables& tables_;
+    CommandBounds commands_{history_};
     std::map<std::uint64_t, IdentityState> identities_{{0, IdentityState{}}};
     std::map<std::uint64_t, Edges> edges_{{0, Edges{}}};
     std::uint64_t next_seq_ = 0;  // these two are complete before this event

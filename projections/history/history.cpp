@@ -206,22 +206,6 @@ std::optional<PastEvent> History::event(std::uint64_t seq) const {
     return PastEvent{std::move(*event), stored_leaf_hash(stored->leaf)};
 }
 
-bool History::are_of_one_command(std::uint64_t earlier, std::uint64_t later) const {
-    // The events of a command have the same request ID, apart from prefixes that end with a colon.
-    const auto request_of = [](const PastEvent& past) {
-        const std::string_view id = past.event.envelope.request_id;
-        return id.substr(id.rfind(':') + 1);
-    };
-    const std::optional<PastEvent> first = event(earlier);
-    for (std::uint64_t seq = later; first && seq > earlier; --seq) {
-        const std::optional<PastEvent> past = event(seq);
-        if (!past || past->event.envelope.command_events > 0) return false;
-        // Callers can repeat a request ID, so it only saves reading a long command to its start.
-        if (request_of(*past) != request_of(*first)) return false;
-    }
-    return first.has_value();
-}
-
 std::vector<RecordedUse> History::with_tail(std::span<const KeyId> keys,
                                             const std::function<void()>& read_rows) const {
     for (;;) {

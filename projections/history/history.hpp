@@ -68,8 +68,6 @@ public:
     OpenBooks* books() const { return books_; }
 
     std::optional<PastEvent> event(std::uint64_t seq) const;
-    // Whether one command caused both events. No check can see the state between such events.
-    bool are_of_one_command(std::uint64_t earlier, std::uint64_t later) const;
 
     // The seqs of a key's events, `from` and later, oldest first, at most `limit`.
     std::vector<std::uint64_t> key_events(const KeyId& key, std::uint64_t from, std::size_t limit,

@@ -3,6 +3,7 @@
 #include "projections/history/access.hpp"
 
 #include "ledger/rules/evolve.hpp"
+#include "projections/history/command_bounds.hpp"
 #include "projections/replay/replay.hpp"
 #include "tests/support/given.hpp"
 #include "tests/support/random_history.hpp"
@@ -256,8 +257,7 @@ TEST_CASE("who could at any time in a range is who could at one of its moments")
             for (const std::size_t few : {1U, 1000U}) {
                 std::vector<Period> periods;
                 for (const AccessItem& item : items_of(history, question, few, few, few))
-                    if (item.period->from != item.period->to)
-                        periods.emplace_back(item.key, item.period->from, item.period->to);
+                    periods.emplace_back(item.key, item.period->from, item.period->to);
                 CHECK(joined(std::move(periods)) == expected);
             }
         }
@@ -274,6 +274,7 @@ TEST_CASE("a range has all who could between two commands, however short that wa
     const auto envelope = [&](std::uint64_t seq) { return past.event(seq)->event.envelope; };
     AccessQuestion question{{"w0"}, "leads:read", {}, last, envelope(last).time + 1ms};
     question.begin = AccessQuestion::Begin{0, Timestamp{}};
+    question.with_instants = true;
     using Grant = std::pair<KeyId, std::uint64_t>;
     std::set<Grant> listed, instants, held;
     for (const AccessItem& item : items_of(history, question)) {
@@ -291,6 +292,46 @@ TEST_CASE("a range has all who could between two commands, however short that wa
     CHECK(std::ranges::includes(held, instants));
 }
 
+TEST_CASE("asking for empty periods changes no other item") {
+    const std::uint64_t seed = test_seed();
+    INFO("KEYLEDGER_TEST_SEED=" << seed);
+    RandomHistory history(seed);
+    history.steps(200);
+    AccessQuestion question{{"w0"}, {}, {}, history.tables.applied(), history.clock.now() + 1ms};
+    question.begin = AccessQuestion::Begin{0, Timestamp{}};
+    if (GENERATE(false, true)) question.scope = "leads:read";
+    const auto lasting = [&](bool with_instants) {
+        question.with_instants = with_instants;
+        std::vector<std::tuple<KeyId, std::string, std::vector<std::string>, AblePeriod>> found;
+        for (const AccessItem& item : items_of(history, question))
+            if (!with_instants || item.period->from != item.period->to)
+                found.emplace_back(item.key, item.scope, item.limited_to, *item.period);
+        return found;
+    };
+    CHECK_FALSE(lasting(false).empty());
+    CHECK(lasting(true) == lasting(false));
+}
+
+TEST_CASE("the bounds of commands are found without reading a command again for each event") {
+    const std::uint64_t seed = test_seed();
+    INFO("KEYLEDGER_TEST_SEED=" << seed);
+    RandomHistory history(seed);
+    history.steps(200);
+    const History past(history.log, history.tables.use_tail());
+    const std::uint64_t last = history.tables.applied();
+    CommandBounds commands(past);
+    std::uint64_t start = 0;
+    std::size_t questions = 0;
+    for (std::uint64_t seq = 1; seq <= last; ++seq) {
+        if (past.event(seq)->event.envelope.command_events > 0) start = seq;
+        if (start == 0) continue;
+        CHECK(commands.are_of_one_command(start, seq));
+        CHECK_FALSE(commands.are_of_one_command(start - 1, seq));
+        questions += 2;
+    }
+    CHECK(commands.events_read() <= 2 * questions);
+}
+
 TEST_CASE("access that is granted and ended while the time stands still is an empty period") {
     const std::string slug = GENERATE("w0", "system");
     RandomHistory history(1);
@@ -304,6 +345,7 @@ TEST_CASE("access that is granted and ended while the time stands still is an em
     const auto periods_since = [&](Timestamp since) {
         AccessQuestion question{{slug}, "keys:write", {}, history.tables.applied(), time + 1h};
         question.begin = AccessQuestion::Begin{made - 1, since};
+        question.with_instants = true;
         std::vector<AblePeriod> periods;
         for (const AccessItem& item : items_of(history, question))
             if (item.key == key_id(1)) periods.push_back(*item.period);
@@ -328,6 +370,7 @@ TEST_CASE("a key whose notBefore arrives at the time of its revocation has an em
     history.commit({asked(RevokeKey{key_id(1)})});
     AccessQuestion question{{slug}, "keys:write", {}, history.tables.applied(), time + 1h};
     question.begin = AccessQuestion::Begin{made, time};
+    question.with_instants = true;
     std::vector<AccessItem> items = items_of(history, question);
     std::erase_if(items, [](const AccessItem& item) { return item.key != key_id(1); });
     REQUIRE(items.size() == 1);

@@ -180,7 +180,7 @@ void begin_search(std::optional<AccessSearch>& search, const AdminDoor& door,
 asio::awaitable<Handled> list_access(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     QueryReader query(query_of_url_or_header(exchange),
                       {"workspace", "asOf", "since", "until", "scope", "resource", "wildcards",
-                       "includePending", "limit", "cursor"});
+                       "includePending", "includeInstants", "limit", "cursor"});
     const std::size_t limit =
         query.whole_number("limit", 1, page_limit_max).value_or(page_limit_default);
     const std::optional<Cursor> cursor = read_cursor(query, door.tables().applied());
@@ -200,6 +200,7 @@ asio::awaitable<Handled> list_access(AdminDoor& door, Exchange& exchange, const 
         query.add_fault("includePending", FieldProblem::both_fields,
                         {"includePending, since and until"});
     }
+    question.with_instants = query.boolean("includeInstants").value_or(false);
     if (query.has_faults()) co_return query.faults();
     question.workspaces = workspaces(door, caller, workspace);
     if (workspace && question.workspaces.empty()) co_return no_such_workspace(*workspace);

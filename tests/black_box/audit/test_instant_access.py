@@ -18,7 +18,7 @@ from audit.test_export_reports import ExportCase, cover_up, edit
 from audit.test_pending_access import LATER
 from audit.test_unknown_periods import PeriodCase
 
-EVER = "/v1/access?since=2025-01-01"
+EVER = "/v1/access?since=2025-01-01&includeInstants=true"
 
 
 def instants(rows):
@@ -62,8 +62,9 @@ class ClockSetBack(SetBackCase):
             row = rows[key.id]
             self.assertEqual((row["from"], row["to"], row["sinceSeq"]), (time, time, seq))
             for query, is_listed in (
-                (f"since={time}", True),
-                (f"until={time}", False),
+                (f"since={time}&includeInstants=true", True),
+                (f"since={time}", False),
+                (f"until={time}&includeInstants=true", False),
                 (f"asOf={time}", False),
                 (f"asOf={seq}", True),
             ):
@@ -89,6 +90,28 @@ class ClockSetBack(SetBackCase):
         self.clock.move(HOUR + 1)
         (row,) = self.items("access", "--workspace", home, "--scope", "a:read")
         self.assertEqual(row["scope"], "*")
+
+    def test_the_command_lists_such_a_key_on_request(self):
+        home = self.workspace()
+        key, _ = self.use_and_revoke_in_no_time(home)
+        asked = ("access", "--workspace", home, "--scope", "a:read", "--since", "2025-01-01")
+        self.assertNotIn(key.id, self.cli(*asked).stdout)
+        self.assertIn(key.id, self.cli(*asked, "--include-instants").stdout)
+
+    def test_a_limit_that_was_wider_for_no_time_adds_a_row(self):
+        narrow, wide = {"agent": ["a:read"]}, {"agent": ["a:read", "b:write"]}
+        home = self.workspace(resourceScopes=narrow)
+        self.key(home, scopes=["*"], resource={"kind": "agent", "id": "a1"})
+        self.clock.move(1)
+        self.key(home)
+        self.stop_time()
+        for limit in (wide, narrow):
+            self.expect(self.root.patch(f"/v1/workspaces/{home}", {"resourceScopes": limit}))
+        self.clock.move(HOUR + 1)
+        rows = [row for row in self.items("access", "--workspace", home) if row["scope"]]
+        found = [(row["scope"], row["from"] == row["to"]) for row in rows]
+        self.assertEqual(found, [("a:read", False), ("b:write", True)])
+        self.check(self.save("access"), self.source(), "--strict")
 
     def test_a_folder_without_such_a_row_fails(self):
         key, _ = self.use_and_revoke_in_no_time(self.workspace())

@@ -5,6 +5,7 @@ from audit.test_export_reports import ExportCase, cover_up, edit
 from audit.test_instant_access import SetBackCase
 from audit.test_unknown_periods import PeriodCase
 from harness.cases import seconds_of, wait_past
+from harness.moved_clock import HOUR
 from harness.program import run_program
 
 from upgrade.released import ALL_RELEASES
@@ -79,6 +80,20 @@ class OldAuditorAfterTheClockWasSetBack(SetBackCase):
         omitted = f"omits access that began and ended at one time (keyId {key.id}"
         self.assertIn(omitted, self.check(folder, source))
         self.assertIn(omitted, self.check(folder, source, "--strict", status=INTEGRITY))
+
+    def test_both_programs_verify_the_folder_that_it_gets_from_this_server(self):
+        home = self.workspace()
+        self.stop_time()
+        resumed = self.key(home, scopes=["*"])
+        for action in ("suspend", "resume"):
+            self.act(resumed.id, action)
+        self.clock.move(HOUR + 1)
+        self.use_and_revoke_in_no_time(home)
+        folder = self.new_path()
+        self.old_audit("report", "access", "--to", folder)
+        source = self.source()
+        self.old_audit("verify-reports", folder, *source)
+        self.assertIn(f"ended at one time (keyId {resumed.id}", self.check(folder, source))
 
 
 class OldAuditorAfterARestore(PeriodCase):

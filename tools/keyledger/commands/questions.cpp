@@ -216,14 +216,14 @@ ExitCode list_access(Api& api) {
         for (const JsonValue& way : items_at(page, "otherWays"))
             ways.rows.push_back(row_of(way, other_way_columns));
     };
-    const ExitCode listed = api.list("/v1/access",
-                                     parameters_of(api.line(), {{"workspace", "workspace"},
-                                                                {"scope", "scope"},
-                                                                {"resource", "resource"},
-                                                                {"as-of", "asOf"},
-                                                                {"since", "since"},
-                                                                {"until", "until"}}),
-                                     columns, {}, take_ways);
+    Parameters parameters = parameters_of(api.line(), {{"workspace", "workspace"},
+                                                       {"scope", "scope"},
+                                                       {"resource", "resource"},
+                                                       {"as-of", "asOf"},
+                                                       {"since", "since"},
+                                                       {"until", "until"}});
+    if (api.line().has("include-instants")) parameters.emplace_back("includeInstants", "true");
+    const ExitCode listed = api.list("/v1/access", parameters, columns, {}, take_ways);
     if (listed == ExitCode::success && !ways.rows.empty()) {
         drop_unused_columns(ways, other_way_columns);
         if (api.list_format() != OutputFormat::table) {

@@ -140,6 +140,7 @@ constexpr CommandFlag access_flags[] = {
     {"as-of", "SEQ|TIME", "As of this event or time, instead of now"},
     {"since", "TIME", "Access at any time from then on, such as 2026-12-22"},
     {"until", "TIME", "Access at any time before then; a date includes the whole day"},
+    {"include-instants", "", "In a period, also access that began and ended in one millisecond"},
 };
 constexpr CommandFlag explain_flags[] = {
     {"at", "SEQ|TIME", "As of this event or time, instead of now; can be in the future"},

@@ -250,6 +250,7 @@ function WhoCould({ query }: { query: URLSearchParams }): ReactElement {
             ...asked,
             since: startOf(day),
             until: endOf(day),
+            includeInstants: 'true',
           })}`}
         />
       ) : (
