@@ -7142,8 +7142,8 @@ paths:
         and still have a `nextCursor`.
 
         With `since` or `until`, it returns the keys that could use the scope at any time in that range. Each
-        continuous period is one item, with `from` and `to`. All periods of a key are on the same page, which
-        can then exceed `limit`.
+        continuous period is one item, with `from` and `to`. All periods of a key and scope are on the same
+        page, which can then exceed `limit`.
 
         For `system`, it lists who could call the admin API, or sign in to do so. People come last, each with
         all their items on one page. The first page also has `otherWays`, unless the caller is bound.
@@ -7190,8 +7190,8 @@ paths:
           description: |
             If true, a range also has the access that was granted and ended within one millisecond of the ledger's
             time, as items whose `from` equals their `to`. Set it for an audit: the ledger's time stands still while
-            a clock that was set back catches up, so such access can have been long. With `scope`, these items can
-            be on another page than the key's other periods.
+            a clock that was set back catches up, so such access can have been long. These items can be on
+            another page than the key's other periods.
           schema:
             type: boolean
       responses:

@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <limits>
 #include <span>
+#include <tuple>
 #include <utility>
 
 namespace keyledger { inline namespace projections {
@@ -48,6 +49,15 @@ bool stands_for_many_scopes(std::string_view held) {
     return held == without_scopes || held.ends_with('*');
 }
 
+bool has_lasted(const AccessItem& item) {
+    return item.period->from != item.period->to;
+}
+
+// An empty list counts as the name `without_scopes`.
+bool lists_by_name(const KeyState& key, std::string_view scope) {
+    return key.scopes.empty() ? scope == without_scopes : std::ranges::count(key.scopes, scope) > 0;
+}
+
 // A key that will only begin is as able as it will be then.
 Timestamp begun(const KeyState& key, Timestamp at) {
     return key.settings.not_before ? std::max(at, *key.settings.not_before) : at;
@@ -61,6 +71,8 @@ AccessSearch::AccessSearch(const History& history, const Tables& tables, AccessQ
       tables_(tables),
       question_(std::move(question)),
       cursor_(std::move(cursor)) {
+    if (question_.begin && question_.with_instants)
+        first_seq_ = history_.seq_at(question_.begin->at - Duration(1), begin_seq()).value_or(0);
     std::ranges::sort(question_.workspaces);
     for (const std::string& slug : question_.workspaces) {
         add_ranges(slug);
@@ -103,23 +115,23 @@ bool AccessSearch::gather(std::size_t rows_max, std::vector<Candidate>& candidat
                 candidates.push_back({std::string(group), false});
             }
             bool& granted = candidates.back().granted;
-            const bool is_kept = granted && row->seq > begin_seq();
+            const bool is_kept = granted && row->seq > first_seq_;
             if (row->seq <= question_.as_of) granted = is_kept || sign == "+";
             return true;
         });
     // The last group may have more rows, and its newest says all.
-    if (more) candidates.back().granted = is_granted(candidates.back().group);
+    if (more) candidates.back().granted = is_granted(candidates.back().group, first_seq_);
     return more;
 }
 
-bool AccessSearch::is_granted(const std::string& group) const {
+bool AccessSearch::is_granted(const std::string& group, std::uint64_t first) const {
     std::string until = group;
     append_u64(until, question_.as_of + 1);
     bool granted = false;
     history_.log().rows_backward(
         Family::access, group, until, [&](std::string_view row_key, std::string_view sign) {
             granted = sign == "+";
-            return !granted && parse_access_row_key(row_key)->seq > begin_seq();
+            return !granted && parse_access_row_key(row_key)->seq > first;
         });
     return granted;
 }
@@ -192,6 +204,10 @@ std::vector<AccessItem> AccessSearch::step(Budget budget, std::size_t limit) {
             std::vector<AccessItem> found = judged(row, budget.events - events_read_);
             events_read_ += standings_.take_events_read();
             if (is_within_key()) return items;
+            // The key may have lost this scope as the range began, and kept a wildcard for it.
+            if (first_seq_ != begin_seq() && row.slug != system_slug &&
+                !is_granted(candidate.group, begin_seq()))
+                std::erase_if(found, has_lasted);
             std::ranges::move(found, std::back_inserter(items));
         }
         cursor_ = std::move(candidate.group);
@@ -233,7 +249,7 @@ std::vector<AccessItem> AccessSearch::judged(const AccessRowKey& row, std::size_
                                   .time = time,
                                   .seq = since});
         }
-        walk_ = Walk{.scope = scope, .state = {}, .since = {}};
+        walk_ = Walk{.scope = scope, .row_scope = std::string(row.scope), .state = {}, .since = {}};
     }
     if (!go_on(*walk_, row, events_max)) return {};
     Walk walk = std::move(*walk_);
@@ -308,19 +324,27 @@ void AccessSearch::add_instant(Walk& walk, std::uint64_t next, Timestamp time) {
 void AccessSearch::note_scope(const Walk& walk, Holding& holding) {
     for (std::string& part : usable_parts(walk.state, walk.scope, walk.seq))
         if (!covers(holding.usable, part)) holding.usable.push_back(std::move(part));
-    // Both of one moment: the key has a row for them.
-    if (std::string scope = most_exact(walk.state); scope >= holding.most_exact) {
-        holding.most_exact = std::move(scope);
-        holding.bound_to = resource_text(walk.state.settings.resource);
-    }
+    // The scope and the resource must be of one moment, because only then has the key a row for
+    // them. Unless the question names a scope, that is a moment when it had the row's by name.
+    const bool is_by_name = !question_.scope && lists_by_name(walk.state, walk.row_scope);
+    std::string scope = most_exact(walk.state);
+    if (std::tie(is_by_name, scope) < std::tie(holding.is_by_name, holding.most_exact)) return;
+    holding.is_by_name = is_by_name;
+    holding.most_exact = std::move(scope);
+    holding.bound_to = resource_text(walk.state.settings.resource);
 }
 
 void AccessSearch::trim_instants(Walk& walk) {
     const Holding& lasting = walk.lasting;
     const auto is_said = [&](const std::string& part) { return covers(lasting.usable, part); };
     for (Holding& instant : walk.instants) {
-        const std::uint64_t grant = instant.periods.front().since_seq;
-        if (!std::ranges::binary_search(lasting.periods, grant, {}, &AblePeriod::since_seq))
+        const AblePeriod empty = instant.periods.front();
+        const auto touches = [&](const AblePeriod& period) {
+            return period.since_seq == empty.since_seq && period.from <= empty.to;
+        };
+        // Periods don't overlap, and are in order.
+        auto period = std::ranges::lower_bound(lasting.periods, empty.from, {}, &AblePeriod::to);
+        if (std::none_of(period, std::ranges::next(period, 2, lasting.periods.end()), touches))
             continue;
         std::erase_if(instant.usable, is_said);
         if (instant.usable.empty()) instant.periods.clear();

@@ -28,7 +28,7 @@ struct AccessQuestion {
     Timestamp at{};                       // at this time
     // Where it is set: at any time from there on, until before `at`.
     struct Begin {
-        std::uint64_t as_of = 0;  // the last event before `at`
+        std::uint64_t as_of = 0;  // the last event not later than `at`
         Timestamp at{};
     };
     std::optional<Begin> begin{};
@@ -115,11 +115,13 @@ private:
         std::vector<AblePeriod> periods{};
         std::string most_exact{};           // of the scopes by which it could in these periods
         std::string bound_to{};             // its resource while it had that scope, at last
+        bool is_by_name = false;            // it then had the row's scope in its own list
         std::vector<std::string> usable{};  // the parts of the asked scope that it could use
     };
     // A key's life as far as it was read, with what its workspace made of an empty list meanwhile.
     struct Walk {
         std::string scope;                   // that is asked of the key
+        std::string row_scope{};             // of the row that it is walked for
         KeyState state;                      // as it stood then; its revision is 0 at the start
         std::optional<std::uint64_t> since;  // by which event it had come to be able to
         Timestamp time{};                    // of the newest event so far
@@ -135,7 +137,8 @@ private:
     void add_ranges(const std::string& slug);
     // Fills `candidates` from the range at hand; true if there is more of it.
     bool gather(std::size_t rows_max, std::vector<Candidate>& candidates) const;
-    bool is_granted(const std::string& group) const;
+    // Whether the key had the group's scope after the event `first`, or got it later in the range.
+    bool is_granted(const std::string& group, std::uint64_t first) const;
     // Nothing also where the key's life is longer than `events_max`: then is_within_key().
     std::vector<AccessItem> judged(const AccessRowKey& row, std::size_t events_max);
     std::vector<AccessItem> items_of(const AccessRowKey& row, Walk walk);
@@ -151,7 +154,7 @@ private:
     void add_instant(Walk& walk, std::uint64_t next, Timestamp time);
     // Notes by which scope it could after its newest event so far.
     void note_scope(const Walk& walk, Holding& holding);
-    // Removes from the instants what a period that lasted from the same grant already says.
+    // Removes from the instants what an adjacent period of the same grant already says.
     static void trim_instants(Walk& walk);
     // Reads on in the key's life, about `events_max` events; false if there are more.
     bool go_on(Walk& walk, const AccessRowKey& row, std::size_t events_max);
@@ -176,6 +179,8 @@ private:
     AccessQuestion question_;
     std::vector<std::pair<std::string, std::string>> ranges_;  // ascending, apart
     std::size_t range_ = 0;
+    // The first state that counts. Instants can lie between the events at the range's beginning.
+    std::uint64_t first_seq_ = begin_seq();
     std::string cursor_;
     std::size_t events_read_ = 0;  // in this step
     std::optional<Walk> walk_;     // of the first key behind the cursor, where it is unfinished

@@ -252,7 +252,7 @@ TEST_CASE("who could at any time in a range is who could at one of its moments")
             AccessQuestion question{
                 {"w0"}, scope, {}, *past.seq_at(to - 1ms, history.tables.applied()), to};
             question.begin = AccessQuestion::Begin{
-                past.seq_at(from - 1ms, history.tables.applied()).value_or(0), from};
+                past.seq_at(from, history.tables.applied()).value_or(0), from};
             const std::vector<Period> expected = replay.periods(from, to, "w0");
             for (const std::size_t few : {1U, 1000U}) {
                 std::vector<Period> periods;
@@ -344,7 +344,7 @@ TEST_CASE("access that is granted and ended while the time stands still is an em
     const std::uint64_t resumed = history.tables.applied();
     const auto periods_since = [&](Timestamp since) {
         AccessQuestion question{{slug}, "keys:write", {}, history.tables.applied(), time + 1h};
-        question.begin = AccessQuestion::Begin{made - 1, since};
+        question.begin = AccessQuestion::Begin{question.as_of, since};
         question.with_instants = true;
         std::vector<AblePeriod> periods;
         for (const AccessItem& item : items_of(history, question))
@@ -369,7 +369,7 @@ TEST_CASE("a key whose notBefore arrives at the time of its revocation has an em
     history.clock.advance(1h);
     history.commit({asked(RevokeKey{key_id(1)})});
     AccessQuestion question{{slug}, "keys:write", {}, history.tables.applied(), time + 1h};
-    question.begin = AccessQuestion::Begin{made, time};
+    question.begin = AccessQuestion::Begin{question.as_of, time};
     question.with_instants = true;
     std::vector<AccessItem> items = items_of(history, question);
     std::erase_if(items, [](const AccessItem& item) { return item.key != key_id(1); });

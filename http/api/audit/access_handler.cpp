@@ -104,7 +104,7 @@ std::optional<AskedTime> settle(const AdminDoor& door, const TimeQuestion& asked
     const std::optional<AsOf> last = door.past().as_of(AskedMoment(until - Duration(1)));
     if (!last) return {};
     const Timestamp since = asked.since.value_or(Timestamp{});
-    const std::optional<AsOf> first = door.past().as_of(AskedMoment(since - Duration(1)));
+    const std::optional<AsOf> first = door.past().as_of(AskedMoment(since));
     return AskedTime{{.seq = last->seq, .at = until},
                      AsOf{.seq = first ? first->seq : 0, .at = since}};
 }

@@ -1,6 +1,7 @@
 """A key can't hide from an auditor by being granted and revoked while the clock is set back."""
 
 import json
+from datetime import UTC, datetime
 
 from cluster.test_clock_jumps import ClusterWithClocks
 from harness.cases import MovedClockCase
@@ -112,6 +113,27 @@ class ClockSetBack(SetBackCase):
         found = [(row["scope"], row["from"] == row["to"]) for row in rows]
         self.assertEqual(found, [("a:read", False), ("b:write", True)])
         self.check(self.save("access"), self.source(), "--strict")
+
+    def test_a_later_start_of_the_same_key_does_not_replace_the_row(self):
+        home = self.workspace()
+        start = datetime.fromtimestamp(self.clock.now() + 600, UTC).isoformat(timespec="seconds")
+        self.stop_time()
+        key = self.key(home, scopes=["*"])
+        self.expect(self.root.patch(f"/v1/keys/{key.id}", {"notBefore": start}))
+        self.clock.move(HOUR + 1200)
+        rows = self.served(f"&workspace={home}")
+        self.assertEqual([row["from"] == row["to"] for row in rows], [True, False])
+
+    def test_a_scope_that_is_lost_as_the_period_begins_has_no_lasting_row(self):
+        home = self.workspace()
+        self.stop_time()
+        key = self.key(home, scopes=["a:read"])
+        self.expect(self.root.put(f"/v1/keys/{key.id}/scopes", {"scopes": ["*"]}))
+        self.clock.move(HOUR + 1)
+        path = f"/v1/access?workspace={home}&since={key.document['createdAt']}"
+        for more in ("", "&includeInstants=true"):
+            rows = self.expect(self.root.get(path + more))["items"]
+            self.assertEqual([row["scope"] for row in rows], ["*"], more)
 
     def test_a_folder_without_such_a_row_fails(self):
         key, _ = self.use_and_revoke_in_no_time(self.workspace())

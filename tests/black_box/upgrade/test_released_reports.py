@@ -3,6 +3,7 @@
 from audit.auditor import INTEGRITY
 from audit.test_export_reports import ExportCase, cover_up, edit
 from audit.test_instant_access import SetBackCase
+from audit.test_rebound_access import ReboundCase
 from audit.test_unknown_periods import PeriodCase
 from harness.cases import seconds_of, wait_past
 from harness.moved_clock import HOUR
@@ -94,6 +95,19 @@ class OldAuditorAfterTheClockWasSetBack(SetBackCase):
         source = self.source()
         self.old_audit("verify-reports", folder, *source)
         self.assertIn(f"ended at one time (keyId {resumed.id}", self.check(folder, source))
+
+
+class OldAuditorOfAReboundKey(ReboundCase):
+    format = 5
+    old_audit = OldAuditor.old_audit
+
+    def test_its_folder_may_omit_access_of_that_key(self):
+        key = self.moved_key(self.workspace(), ["a:read"], ["*"])
+        folder, source = self.new_path(), self.source()
+        self.old_audit("report", "access", *source, "--to", folder)
+        omitted = f"omits access of a key whose resource was changed (keyId {key.id}"
+        self.assertIn(omitted, self.check(folder, source))
+        self.assertIn(omitted, self.check(folder, source, "--strict", status=INTEGRITY))
 
 
 class OldAuditorAfterARestore(PeriodCase):

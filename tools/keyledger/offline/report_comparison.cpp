@@ -58,6 +58,20 @@ bool key_ever_had(const ExportApi& ledger, const KeyId& id, const std::string& n
                                gave_it);
 }
 
+bool was_bound_anew(const ExportApi& ledger, const KeyId& id) {
+    constexpr std::size_t all = std::numeric_limits<std::size_t>::max();
+    std::optional<Resource> first;
+    for (const std::uint64_t seq : ledger.history().key_events(id, 0, all, KeyEvents::life_cycle)) {
+        const std::optional<PastEvent> past = ledger.history().event(seq);
+        if (!past) return false;
+        if (const auto* const created = std::get_if<KeyCreated>(&past->event.body))
+            first = created->settings.resource;
+        const auto* const changed = std::get_if<KeyChanged>(&past->event.body);
+        if (changed && changed->after.resource != first) return true;
+    }
+    return false;
+}
+
 // Whether a released version left the value out. A folder can claim to be of any version, so that
 // claim excuses nothing else.
 bool is_recent_cell(const std::string& name) {
@@ -299,8 +313,12 @@ std::string ReportComparison::excused_omission(const ReportCells& right) const {
     if (folder_.has_recent_rows) return {};
     if (report_ == Report::privileged && cell_at(right, "why") == why_pending)
         return "a key that wasn't valid yet";
-    if (report_ == Report::access && cell_at(right, "from") == cell_at(right, "to"))
+    if (report_ != Report::access) return {};
+    if (cell_at(right, "from") == cell_at(right, "to"))
         return "access that began and ended at one time";
+    const auto id = parse_key_id(cell_at(right, "keyId"));
+    if (id && was_bound_anew(*folder_.replayed, *id))
+        return "access of a key whose resource was changed";
     return {};
 }
 
