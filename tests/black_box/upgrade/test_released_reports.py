@@ -1,5 +1,7 @@
 """An auditor who keeps 0.4.0 can still verify every report of a ledger in format 5."""
 
+import json
+
 from audit.auditor import INTEGRITY
 from audit.test_export_reports import ExportCase, cover_up, edit
 from audit.test_instant_access import SetBackCase
@@ -108,6 +110,22 @@ class OldAuditorOfAReboundKey(ReboundCase):
         omitted = f"omits access of a key whose resource was changed (keyId {key.id}"
         self.assertIn(omitted, self.check(folder, source))
         self.assertIn(omitted, self.check(folder, source, "--strict", status=INTEGRITY))
+
+    def test_no_other_missing_row_is_excused(self):
+        home = self.workspace()
+        renamed = self.key(home, scopes=["*"], resource={"kind": "agent", "id": "a1"})
+        self.expect(self.root.patch(f"/v1/keys/{renamed.id}", {"name": "Renamed"}))
+        moved = self.moved_key(home, ["a:read"], ["*"])
+        source = self.source()
+        for key, flags in (renamed, ()), (moved, ("--scope", "a:read")):
+            folder = self.new_path()
+            self.old_audit("report", "access", *source, *flags, "--to", folder)
+            rows = json.loads((folder / "access.json").read_text())["items"]
+            kept = [row for row in rows if row["keyId"] != key.id]
+            edit(folder / "access.json", lambda saved, kept=kept: saved.update(items=kept))
+            cover_up(folder)
+            said = self.check(folder, source, *flags, status=INTEGRITY)
+            self.assertRegex(said, f"missing row.*{key.id}")
 
 
 class OldAuditorAfterARestore(PeriodCase):

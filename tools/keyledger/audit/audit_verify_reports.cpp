@@ -172,6 +172,7 @@ private:
         options_ = read_report_flags(line_);
         options_.name = reports_.size() == 1 ? reports_.begin()->first->name : "all";
         options_.allows_several = true;
+        folder_.has_scope_filter = options_.scopes.has_value();
         const std::string program = cell_at(folder_.head, "program");
         folder_.is_of_other_version =
             program != report_program() && program != std::string("keyledger ") + program_version();

@@ -59,17 +59,14 @@ bool key_ever_had(const ExportApi& ledger, const KeyId& id, const std::string& n
 }
 
 bool was_bound_anew(const ExportApi& ledger, const KeyId& id) {
-    constexpr std::size_t all = std::numeric_limits<std::size_t>::max();
-    std::optional<Resource> first;
-    for (const std::uint64_t seq : ledger.history().key_events(id, 0, all, KeyEvents::life_cycle)) {
+    const auto binds_it = [&](std::uint64_t seq) {
         const std::optional<PastEvent> past = ledger.history().event(seq);
-        if (!past) return false;
-        if (const auto* const created = std::get_if<KeyCreated>(&past->event.body))
-            first = created->settings.resource;
-        const auto* const changed = std::get_if<KeyChanged>(&past->event.body);
-        if (changed && changed->after.resource != first) return true;
-    }
-    return false;
+        const auto* const changed = past ? std::get_if<KeyChanged>(&past->event.body) : nullptr;
+        return changed && changed->has(Setting::resource);
+    };
+    constexpr std::size_t all = std::numeric_limits<std::size_t>::max();
+    return std::ranges::any_of(ledger.history().key_events(id, 0, all, KeyEvents::life_cycle),
+                               binds_it);
 }
 
 // Whether a released version left the value out. A folder can claim to be of any version, so that
@@ -317,7 +314,7 @@ std::string ReportComparison::excused_omission(const ReportCells& right) const {
     if (cell_at(right, "from") == cell_at(right, "to"))
         return "access that began and ended at one time";
     const auto id = parse_key_id(cell_at(right, "keyId"));
-    if (id && was_bound_anew(*folder_.replayed, *id))
+    if (!folder_.has_scope_filter && id && was_bound_anew(*folder_.replayed, *id))
         return "access of a key whose resource was changed";
     return {};
 }

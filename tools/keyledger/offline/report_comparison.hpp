@@ -31,6 +31,7 @@ struct ComparedFolder {
     bool has_recent_rows = true;       // its server too must be after 0.4.0
     bool is_from_export = false;
     bool is_strict = false;
+    bool has_scope_filter = false;
     bool records_inconsistency = false;  // a `bad` row that the export doesn't refute
     PersonalCheck* personal = nullptr;   // null if the folder has no salts
     const EventLog* whole_export = nullptr;
