@@ -99,6 +99,15 @@ class ClockSetBack(SetBackCase):
         self.assertNotIn(key.id, self.cli(*asked).stdout)
         self.assertIn(key.id, self.cli(*asked, "--include-instants").stdout)
 
+    def test_the_scope_of_such_a_key_is_not_called_a_misspelling(self):
+        home = self.workspace()
+        self.stop_time()
+        self.act(self.key(home, scopes=["brief:read"]).id, "revoke")
+        self.clock.move(HOUR + 1)
+        asked = ("audit", "report", "access", "--workspace", home, "--scope")
+        self.assertNotIn("spelling", self.cli(*asked, "brief:read").stderr)
+        self.assertIn("spelling", self.cli(*asked, "brief:raed").stderr)
+
     def test_a_limit_that_was_wider_for_no_time_adds_a_row(self):
         narrow, wide = {"agent": ["a:read"]}, {"agent": ["a:read", "b:write"]}
         home = self.workspace(resourceScopes=narrow)

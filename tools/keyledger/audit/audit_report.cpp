@@ -237,13 +237,20 @@ Called<bool> workspace_may_know_scope(ApiCalls& api, const std::string& slug,
     constexpr int pages_max = 10;
     int pages = 0;
     bool may_know = false;
-    const Parameters ever{
-        {"workspace", slug}, {"scope", scope}, {"since", to_rfc3339(Timestamp{})}};
-    TRY(api.each_page("/v1/access", ever, [&](const std::vector<JsonValue>& items) {
+    const auto take = [&](const std::vector<JsonValue>& items) {
         const auto names_it = [&](const JsonValue& one) { return text_at(one, "scope") == scope; };
         may_know = ++pages == pages_max || std::ranges::any_of(items, names_it);
         return may_know ? ListStep::stop : ListStep::go_on;
-    }));
+    };
+    Parameters ever{{"workspace", slug},
+                    {"scope", scope},
+                    {"since", to_rfc3339(Timestamp{})},
+                    {"includeInstants", "true"}};
+    if (const Called<> read = api.each_page("/v1/access", ever, take); !read) {
+        if (read.error().status != 400) return read.error();
+        ever.pop_back();  // version 0.4.0 and older refuse that parameter
+        TRY(api.each_page("/v1/access", ever, take));
+    }
     if (may_know) return true;
     // This comes last, because a caller may lack the right to it, and the ledger records a 403.
     const auto workspace = api.object_in(api.get("/v1/workspaces/" + url_encoded(slug)), {"slug"});
