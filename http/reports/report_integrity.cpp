@@ -96,7 +96,14 @@ private:
     // The event that the reports are as of stands in the tree that was signed.
     Called<> check_inclusion() {
         const std::string seq = std::to_string(source_.seq);
-        const HttpAnswer answer = run_.api.get("/v1/ledger/receipts/" + seq);
+        const std::string path = "/v1/ledger/receipts/" + seq;
+        HttpAnswer answer = run_.api.get(path);
+        // A receipt needs a cosigned checkpoint, which comes a little after the plain one.
+        constexpr int looks_max = 50;
+        for (int look = 1; look < looks_max && answer.status == 202; ++look) {
+            run_.api.pause(report_pause);
+            answer = run_.api.get(path);
+        }
         if (answer.status == 403) {
             note("event " + seq, "not checked", "your API key may not read this event");
             return {};

@@ -92,6 +92,15 @@ TEST_CASE_METHOD(FakedReport, "an integrity report is unavailable until its rece
     CHECK(written.error().kind == FailureKind::unavailable);
 }
 
+TEST_CASE_METHOD(FakedReport, "an integrity report waits for a receipt that comes late") {
+    options.name = "integrity";
+    api.add("/v1/ledger/receipts/7", 202, "");
+    api.add("/v1/ledger/receipts/7", 200, "no receipt");
+    const auto written = run();
+    REQUIRE(written.has_value());
+    CHECK(written->finding.value().kind == FailureKind::integrity);
+}
+
 TEST_CASE_METHOD(FakedReport, "a report is refused before its output is opened") {
     SECTION("for an option of another report") {
         options.since = "-1d";
