@@ -194,7 +194,7 @@ class Periods(StatementCase):
         self.assertEqual(self.listed("period=2025-10-01")["items"], [ada[1], bo[2]])
         self.assertEqual(self.of("ada", "period=2025-10-01T06:59:59.999Z"), [ada[0]])
         ended = self.listed(f"endedAfter={cursor['endedUntil']}")
-        final = sorted(ada[:-1] + bo[:-1] + cy, key=lambda one: one["until"])
+        final = sorted(ada[:-1] + bo[:-1] + cy, key=lambda one: (one["until"], one["customer"]))
         self.assertEqual(ended["items"], final)
         self.assertEqual(self.listed(f"endedAfter={ended['endedUntil']}")["items"], [])
         self.put("cy")
