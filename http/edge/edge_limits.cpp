@@ -175,7 +175,7 @@ void EdgeLimits::send_draws() {
             shares_.settle(draws[i], answer->grants[i], now());
     };
     send(allowance_call({.draws = draws}), allowance_deadline, draw_calls_, settle);
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees the callback
 
 void EdgeLimits::give_up_draws() {
     if (!is_closed_) logger_.warn("rate_limits_local");
@@ -209,7 +209,7 @@ void EdgeLimits::send_reads() {
             replies_.add(parked.reply, answer ? Woken::has_balances : Woken::try_again);
     };
     send(allowance_call(request), allowance_deadline, read_calls_, std::move(finish));
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees the callback
 
 void EdgeLimits::queue_changes(const std::vector<Command>& commands) {
     for (const Command& command : commands) {
