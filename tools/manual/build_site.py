@@ -82,6 +82,9 @@ def write_redirects(addresses: dict[str, str], output: Path) -> None:
         (output / address).mkdir()
         redirect = REDIRECT.format(os.path.relpath(target, address))
         (output / address / "index.html").write_text(redirect)
+        if address != page:  # Bookmarks have the address that the page had on the site.
+            former = Path(address).with_suffix(".html")
+            (output / former).write_text(REDIRECT.format(os.path.relpath(target, former.parent)))
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ WEIGHTS = (
     (r"docs/reference/api/|tools/clients/", 0.8),
     (r"docs/reference/(commands|settings)", 0.6),
     (r"docs/reference/errors", 1.6),  # It has each code only once, in a table.
-    (r"docs/operate/older-ledgers", 0.4),
+    (r"docs/reference/older-releases", 0.4),
     (r"docs/contributing/|CHANGELOG|tools/bench/RESULTS", 0.15),
     (r"docs/README|tools/gateways/.*/", 0),
     (r"docs/|README|SECURITY|tools/gateways/", 1),

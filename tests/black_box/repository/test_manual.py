@@ -39,12 +39,14 @@ RELEASED = {
     "upgrading": [],
     "webhooks": ["Secrets", "Send again, or skip", "Slow down, or stop", "When deliveries fail"],
 }
+# These pages only point to their successors.
+MOVED = {"operate/older-ledgers.md", *(f"{name}.md" for name in RELEASED)}
 
 
 class Manual(TreeCase):
     def test_every_page_is_in_the_navigation(self):
         listed = re.findall(r"(?m)^- \[.+?\]\((.+?)\)", (DOCS / "README.md").read_text())
-        known = {"README.md", *listed, *(f"{name}.md" for name in RELEASED)}
+        known = {"README.md", *listed, *MOVED}
         self.assert_none({str(page.relative_to(DOCS)) for page in DOCS.rglob("*.md")} - known)
 
     def test_what_released_programs_print_leads_to_a_page_and_its_heading(self):
@@ -61,7 +63,7 @@ class Manual(TreeCase):
 
     def test_the_sources_name_pages_by_their_present_paths(self):
         tree = Tree()
-        pages = set(tree.files) - {f"docs/{name}.md" for name in RELEASED}
+        pages = set(tree.files) - {f"docs/{page}" for page in MOVED}
         self.assert_none(
             f"{path}: {page}"
             for path in tree.files

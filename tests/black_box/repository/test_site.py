@@ -94,6 +94,7 @@ class Site(TreeCase):
         self.assertEqual(self.text("tools/gateways/nginx/conf.d/a.conf"), "auth_request")
         self.assertEqual(list(self.site.rglob("root.key*")), [])
         self.assertIn('href="../operate/backup.html"', self.text("docs/backup.md/index.html"))
+        self.assertIn('href="operate/backup.html"', self.text("docs/backup.html"))
         self.assertNotRegex(self.text("index.html"), r'<(link|script|img)[^>]*"(https?:)?//')
 
     def test_a_broken_link_fails_the_build(self):
