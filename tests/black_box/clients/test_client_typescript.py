@@ -14,7 +14,7 @@ from harness.program import ROOT
 
 from clients.client_cases import ClientCases, EarlierMiddlewareCases, GuardCases
 from clients.client_customer_cases import UnsetCursorCases
-from clients.client_driver import code_blocks, git, repository_of, run
+from clients.client_driver import Driver, code_blocks, git, repository_of, run
 from clients.client_stack_cases import StackCases, StackClientCases
 
 FOLDER = "tools/clients/typescript"
@@ -33,6 +33,12 @@ async function* generate(signal) {
   yield* "abc";
   await once(signal, "abort");
 }
+%s
+const server = app.listen(0, "127.0.0.1", () => console.log(`listening ${server.address().port}`));
+"""
+FRONT_PAGE_PROGRAM = """
+import express from "express";
+const app = express(), url = "%s", token = "%s";
 %s
 const server = app.listen(0, "127.0.0.1", () => console.log(`listening ${server.address().port}`));
 """
@@ -161,6 +167,19 @@ class Adapter(Framework, StackCases, GuardCases, EarlierMiddlewareCases):
 
 class Express(Adapter, LedgerCase):
     framework = "express"
+
+    def test_the_example_of_the_projects_readme_guards_its_route(self):
+        (example,) = code_blocks(ROOT / "README.md", "js")
+        example = example.replace('"hostreach"', '"acme"')
+        caller, key = self.admin(["keys:check"]), self.customer(owner="ada")
+        program = compiled_project() / "front_page.mjs"
+        program.write_text(FRONT_PAGE_PROGRAM % (self.proxy.url, caller.token, example))
+        driver = Driver(["node", program], {}, self.server.directory / "front_page.log")
+        self.addCleanup(driver.close)
+        self.assertEqual(self.expect(driver.visit(key.token)), {"owner": "ada"})
+        self.assertEqual(driver.visit(self.customer(scopes=["leads:write"]).token).status, 403)
+        self.act(key.id, "revoke")
+        self.assertEqual(driver.visit(key.token).status, 401)
 
 
 class Connect(Adapter, LedgerCase):

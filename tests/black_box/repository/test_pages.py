@@ -12,6 +12,7 @@ from repository.tree import PRODUCT
 
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
 README_LINES_MAX = 120
+SCREEN_LINES = 35
 
 
 def runs(block):
@@ -64,6 +65,11 @@ class Links(unittest.TestCase):
     def test_the_readme_stays_short(self):
         lines = (ROOT / "README.md").read_text().count("\n")
         self.assertLessEqual(lines, README_LINES_MAX)
+
+    def test_the_first_screen_of_the_readme_has_the_commands_and_the_picture(self):
+        screen = "\n".join((ROOT / "README.md").read_text().splitlines()[:SCREEN_LINES])
+        for text in ("tools/serve", "tools/test", "</picture>"):
+            self.assertIn(text, screen)
 
 
 class Development(unittest.TestCase):
