@@ -25,15 +25,12 @@ if(KEYLEDGER_TESTS)
 
     # For programs whose tests run several threads: the thread sanitizer's preset builds and runs these
     # alone, and the program itself. Use it in place of add_test_files, and put tests of one thread
-    # elsewhere: they cost minutes and find nothing. The group is a label, and GROUP_tests a target.
-    # Only `tools/test --long` runs the group `server_threads` under that sanitizer, since the
-    # black-box tests reach most of the same threads.
+    # elsewhere: they cost minutes and find nothing.
     add_custom_target(threaded_tests)
-    add_custom_target(server_threads_tests)
     add_dependencies(threaded_tests keyledger)
-    function(add_threaded_test_files program group)
-        add_test_files(${program} LABELS ${group})
-        add_dependencies(${group}_tests ${program})
+    function(add_threaded_test_files program)
+        add_test_files(${program} LABELS threaded)
+        add_dependencies(threaded_tests ${program})
     endfunction()
 
     # A library, so that no other file's compilation depends on where the checkout is: ccache then serves
@@ -250,7 +247,7 @@ if(KEYLEDGER_TESTS)
         http_transport spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_transport_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-    add_threaded_test_files(http_transport_tests server_threads)
+    add_threaded_test_files(http_transport_tests)
 
     add_executable(http_tests
         http/bodies_test.cpp
@@ -308,7 +305,7 @@ if(KEYLEDGER_TESTS)
         PRIVATE test_support http spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_cluster_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-    add_threaded_test_files(http_cluster_tests server_threads)
+    add_threaded_test_files(http_cluster_tests)
 
     # Histories are made by the sequencer's own batches, so these link more than what they test.
     add_executable(projections_tests
@@ -369,7 +366,7 @@ if(KEYLEDGER_TESTS)
         projections/use_tail_test.cpp)
     target_link_libraries(threads_tests PRIVATE
         test_support RocksDB::rocksdb-shared Catch2::Catch2WithMain)
-    add_threaded_test_files(threads_tests threaded)
+    add_threaded_test_files(threads_tests)
 
     add_executable(replication_tests
         replication/async/reply_test.cpp
@@ -403,7 +400,7 @@ if(KEYLEDGER_TESTS)
         replication/sequencer/use_batcher_test.cpp
         replication/retention/values_eraser_test.cpp)
     target_link_libraries(replication_tests PRIVATE test_support Catch2::Catch2WithMain)
-    add_threaded_test_files(replication_tests server_threads)
+    add_threaded_test_files(replication_tests)
 
     add_executable(peer_tests
         replication/net/certificate_watch_test.cpp
@@ -416,7 +413,7 @@ if(KEYLEDGER_TESTS)
         replication/net/tls_files_test.cpp
         support/net/test_peer.cpp)
     target_link_libraries(peer_tests PRIVATE net spdlog::spdlog Catch2::Catch2WithMain)
-    add_threaded_test_files(peer_tests server_threads)
+    add_threaded_test_files(peer_tests)
 
     add_executable(lease_tests
         replication/cluster/check_clock_test.cpp

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Runs the black-box tests: all of them, or the files that are named: `verify`, `test_verify.py`, or
-all that a pattern fits, as in `'terminal*'`. A name is found in whichever folder it is.
+all that a pattern fits, as in `'terminal*'`. A name is found in whichever folder it is. `billing/` means
+all files of that folder.
 
 The program under test is build/release/keyledger, or what KEYLEDGER_BINARY names. Several files run at
 a time, each in a process of its own, since most tests wait for most of their time. The last line is
@@ -73,6 +74,8 @@ def named(files, names):
         pattern = pathlib.Path(name).name.removesuffix(".py")
         matches = {path for path in files if fnmatch.fnmatchcase(path.stem, pattern)
                    or fnmatch.fnmatchcase(path.stem, f"test_{pattern}")}
+        if name.endswith("/"):
+            matches = {path for path in files if path.parent.name == pattern}
         if not matches:
             sys.exit(f"no file of tests has the name {name}")
         found |= matches
@@ -220,6 +223,7 @@ def main():
     parser.add_argument(
         "-k", metavar="PATTERN", action="append", help="only tests with such a name"
     )
+    parser.add_argument("--list", action="store_true", help="only print the files, and this program")
     parser.add_argument("-f", "--failfast", action="store_true", help="stop a file at its first failure")
     parser.add_argument(
         "-j",
@@ -232,16 +236,19 @@ def main():
     parser.add_argument("-v", "--verbose", action="store_true", help="name each test as it runs")
     options = parser.parse_args()
 
+    names, excepted = SUITES.get(options.suite, ((), ()))
+    files = chosen([*names, *options.file], [*excepted, *options.excepted])
+    if options.part:
+        files = part_of(files, options.part)
+    if options.list:
+        print(*(os.path.relpath(path) for path in (__file__, *files)), sep="\n")
+        return
+
     signal.signal(signal.SIGTERM, interrupt)
     from harness.program import BINARY
 
     if not BINARY.is_file():
         sys.exit(f"{BINARY} is missing: build it, or name another in KEYLEDGER_BINARY")
-    names, excepted = SUITES.get(options.suite, ((), ()))
-    files = chosen([*names, *options.file], [*excepted, *options.excepted])
-    if options.part:
-        files = part_of(files, options.part)
-
     if options.jobs <= 1 or len(files) == 1:
         passed, failed = run_here(files, options)
     else:

@@ -39,6 +39,18 @@ unit_tests() {
     return "$status"
 }
 
+# unit_test_files LABELS. Prints the sources of the programs whose label in tests/CMakeLists.txt matches
+# that regular expression; most have the empty label. Every program needs that file and the shared code.
+unit_test_files() {
+    echo tests/CMakeLists.txt
+    awk -v wanted="^($1)$" -F '[ ()]+' '
+        $2 == "add_executable" { program = $3 }
+        { for (i = 1; i <= NF; i++) if ($i ~ /\.cpp$/) sources[program] = sources[program] " tests/" $i }
+        $2 == "add_test_files" && $5 ~ wanted { print sources[$3] }
+        $2 == "add_threaded_test_files" && "threaded" ~ wanted { print sources[$3] }
+        ' tests/CMakeLists.txt
+}
+
 timed_fuzzers() { KEYLEDGER_FUZZ_SECONDS=$1 unit_tests fuzz --parallel "$jobs"; }
 
 # black_box PRESET [OPTION OF run.py...]

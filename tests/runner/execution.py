@@ -40,6 +40,12 @@ class Step:
     is_setup: bool = False  # It installs or builds something, and tests nothing.
     niceness: int = 0
     minutes_max: float = 40  # The limit ends a step that hangs.
+    # A command that prints the tests that the step runs, as paths or patterns; see sources.py.
+    files: str = "echo '*'"
+
+
+def in_bash(command: str) -> list[str]:
+    return ["bash", "-uo", "pipefail", "-c", f"source tests/runner/commands.sh && {command}"]
 
 
 def descendants(pid: int) -> list[int]:
@@ -161,8 +167,7 @@ class Execution:
 
     def _run_step(self, step: Step) -> Result:
         log, began = self.logs / f"{step.name}.log", time.monotonic()
-        script = f"source tests/runner/commands.sh && {step.command}"
-        command = ["nice", f"-n{step.niceness}", "bash", "-uo", "pipefail", "-c", script]
+        command = ["nice", f"-n{step.niceness}", *in_bash(step.command)]
         with self.changed, log.open("wb") as output:
             if self.is_stopping:
                 return Result(step.name)

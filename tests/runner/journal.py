@@ -1,10 +1,9 @@
 """The results of steps, kept between runs so that `tools/test --resume` can add them up."""
 
 import dataclasses
-import hashlib
 import json
 import pathlib
-import subprocess
+from collections.abc import Mapping
 
 
 @dataclasses.dataclass(frozen=True)
@@ -14,7 +13,7 @@ class Run:
     suite: str
     seed: int
     fuzz_seconds: int
-    sources: str | None  # see sources_of
+    product: str | None  # a digest of its sources; None outside of a clone
 
     def command(self) -> str:
         fuzz = f" --fuzz {self.fuzz_seconds}" if self.fuzz_seconds else ""
@@ -31,26 +30,7 @@ class Result:
     remark: str = ""
     details: str = ""  # the tests that failed or were skipped
     earlier_failures: int = 0
-
-
-def sources_of(root: pathlib.Path) -> str | None:
-    """Returns the commit, with a digest of any uncommitted changes, or None outside of a clone."""
-
-    def git(*arguments: str) -> bytes:
-        return subprocess.run(["git", *arguments], cwd=root, capture_output=True, check=True).stdout
-
-    try:
-        if pathlib.Path(git("rev-parse", "--show-toplevel").decode().strip()) != root.resolve():
-            return None
-        commit = git("rev-parse", "HEAD").decode().strip()
-        changes = git("diff", "--binary", "--no-ext-diff", "--no-textconv", "HEAD")
-        for name in git("ls-files", "-z", "--others", "--exclude-standard").split(b"\0")[:-1]:
-            path = root / name.decode(errors="surrogateescape")
-            content = path.read_bytes() if path.is_file() else b""
-            changes += name + b"\0" + hashlib.sha256(content).digest()
-    except (OSError, subprocess.CalledProcessError):
-        return None
-    return f"{commit}+{hashlib.sha256(changes).hexdigest()[:16]}" if changes else commit
+    inputs: str = ""  # a digest of the step's commands, and of its files beyond the product
 
 
 class Journal:
@@ -77,6 +57,10 @@ class Journal:
         runs = [run for run, _ in self.entries if suite in (None, run.suite)]
         return runs[-1] if runs else None
 
-    def results(self, run: Run) -> dict[str, Result]:
-        """Returns the newest result of each step."""
-        return {result.step: result for other, result in self.entries if result and other == run}
+    def results(self, run: Run, inputs: Mapping[str, str]) -> dict[str, Result]:
+        """Returns the newest result of each step that had the same inputs as now."""
+        return {
+            result.step: result
+            for other, result in self.entries
+            if result and other == run and result.inputs == inputs.get(result.step)
+        }

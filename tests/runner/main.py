@@ -8,18 +8,21 @@ import argparse
 import dataclasses
 import difflib
 import fcntl
+import hashlib
 import math
 import os
 import pathlib
 import re
 import secrets
 import signal
+import subprocess
 import sys
 import time
 from collections.abc import Sequence
 
-from execution import Execution, Step
-from journal import Journal, Result, Run, sources_of
+from execution import Execution, Step, in_bash
+from journal import Journal, Result, Run
+from sources import APART, Sources, read_sources
 from steps import SUITES, steps_of
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -54,13 +57,13 @@ def parse_options() -> argparse.Namespace:
         action="append",
         default=[],
         help="run only this step, after the setup that it needs, with the suite and seed of the "
-        "last run of these sources; can be repeated",
+        "last run, unless the product has changed since; can be repeated",
     )
     add(
         "--resume",
         action="store_true",
-        help="continue the last run: keep the results for these sources and this seed, also "
-        "failures, and run the other steps",
+        help="continue the last run: keep each result, also a failure, unless the product or a "
+        "file that the step runs has changed, and run the other steps",
     )
     add("--seed", metavar="N", type=number, help="start random tests from this seed")
     add("--fuzz", metavar="SECONDS", type=number, help="run each fuzzer that long; implies --full")
@@ -68,22 +71,22 @@ def parse_options() -> argparse.Namespace:
     return parser.parse_args()
 
 
-def choose_run(options: argparse.Namespace, journal: Journal) -> Run:
+def choose_run(options: argparse.Namespace, journal: Journal, product: str | None) -> Run:
     """What the options leave open is as in the run that they continue, if they continue one."""
-    sources, continued = sources_of(ROOT), journal.last_run(options.suite)
-    if options.resume and not sources:
+    continued = journal.last_run(options.suite)
+    if options.resume and not product:
         raise UsageError("--resume needs a git clone, to tell whether the sources changed")
     if options.resume and not continued:
         of_suite = f" of --{options.suite}" if options.suite else ""
         raise UsageError(f"there is no run{of_suite} to resume")
-    if not options.resume and not (options.step and continued and continued.sources == sources):
+    if not options.resume and not (options.step and continued and continued.product == product):
         continued = None
-    runs = [Run(suite, 1, 0, sources) for suite in SUITES if suite != "long"]
-    runs.append(Run("long", 1 + secrets.randbelow(NUMBER_MAX), 60, sources))
+    runs = [Run(suite, 1, 0, product) for suite in SUITES if suite != "long"]
+    runs.append(Run("long", 1 + secrets.randbelow(NUMBER_MAX), 60, product))
     if continued:
         runs = [continued] if options.resume else [continued, *runs]
     runs = [
-        Run(run.suite, options.seed or run.seed, options.fuzz or run.fuzz_seconds, sources)
+        Run(run.suite, options.seed or run.seed, options.fuzz or run.fuzz_seconds, product)
         for run in runs
         if options.suite in (None, run.suite) and not (options.fuzz and run.suite == "quick")
     ]
@@ -135,22 +138,49 @@ def line_of(result: Result) -> str:
     return f"{result.step:24}{times}  {', '.join(filter(None, remarks))}"
 
 
-def execute(steps: Sequence[Step], run: Run, journal: Journal, minutes: float) -> dict[str, Result]:
-    has_changed = False
+class Inputs:
+    """What the checks depend on beyond the product, as it was before the first step started."""
 
+    def __init__(self, sources: Sources | None, steps: Sequence[Step]) -> None:
+        self.sources = sources
+        self.files: dict[str, set[str]] = {}
+        self.digests: dict[str, str] = {}
+        # An edit stays here when it is undone, since a build may have used it.
+        self.edited: set[str] = set()
+        for step in steps:
+            if not sources or step.is_setup:
+                continue
+            listed = subprocess.run(in_bash(step.files), capture_output=True, text=True)
+            patterns = listed.stdout.split() if listed.returncode == 0 else ["*"]
+            self.files[step.name] = sources.inputs(patterns)
+            commands = [each.command for each in with_setup([step.name], steps)]
+            text = "\0".join([*commands, sources.digest_of(self.files[step.name])])
+            self.digests[step.name] = hashlib.sha256(text.encode()).hexdigest()
+
+    def note_edits(self) -> None:
+        if self.sources:
+            self.edited |= self.sources.changed_in(read_sources(ROOT) or Sources(ROOT, {}))
+
+    def are_unedited(self, step: str) -> bool:
+        return all(APART.fullmatch(path) and path not in self.files[step] for path in self.edited)
+
+
+def execute(
+    steps: Sequence[Step], run: Run, journal: Journal, inputs: Inputs, minutes: float
+) -> dict[str, Result]:
     def note_start(step: Step) -> None:
         print(f"{step.name:24}started", flush=True)
 
     def note_result(result: Result, has_run: bool) -> Result:
-        nonlocal has_changed
-        if not has_changed and sources_of(ROOT) != run.sources:
-            has_changed = True
-            print("The sources have changed, so --resume won't count further results of this run.")
-        if has_run and run.sources and not has_changed:
-            if earlier := journal.results(run).get(result.step):
-                failures = earlier.earlier_failures + bool(earlier.failed)
-                result = dataclasses.replace(result, earlier_failures=failures)
-            journal.add(run, result)
+        inputs.note_edits()
+        if has_run and (digest := inputs.digests.get(result.step)):
+            earlier = journal.results(run, inputs.digests).get(result.step)
+            failures = earlier.earlier_failures + bool(earlier.failed) if earlier else 0
+            result = dataclasses.replace(result, earlier_failures=failures, inputs=digest)
+            if inputs.are_unedited(result.step):
+                journal.add(run, result)
+            else:
+                print(f"The sources of {result.step} have changed, so --resume will repeat it.")
         print(line_of(result), flush=True)
         return result
 
@@ -175,34 +205,34 @@ def summarize(title: str, results: Sequence[Result], seconds: float) -> bool:
     for result in results:
         print(line_of(result) + (f"\n{result.details}" if result.details else ""))
     passed, failed = sum(r.passed for r in results), sum(r.failed for r in results)
-    print(f"all of it took {seconds:.0f} s\n{passed} passed, {failed} failed")
+    minutes = sum(result.cpu_seconds for result in results) / 60
+    print(f"all of it took {seconds:.0f} s; these steps used {minutes:.1f} processor minutes")
+    print(f"{passed} passed, {failed} failed")
     return not failed
 
 
-def run_steps(options: argparse.Namespace, run: Run, steps: list[Step], journal: Journal) -> bool:
+def run_steps(
+    options: argparse.Namespace, run: Run, steps: list[Step], journal: Journal, inputs: Inputs
+) -> bool:
     began = time.monotonic()
-    kept = journal.results(run) if options.resume else {}
+    kept = journal.results(run, inputs.digests) if options.resume else {}
     if options.resume and not kept:
         print("No earlier result belongs to these sources and this seed.")
     # The build folders may have changed since, so the setup of a step always runs before it.
-    kept = {step.name: kept[step.name] for step in steps if step.name in kept and not step.is_setup}
-    checks = [step.name for step in steps if not step.is_setup and step.name not in kept]
-    names = [name for name in options.step if name not in kept] if options.step else checks
+    names = options.step or [step.name for step in steps if not step.is_setup]
+    due = with_setup([name for name in names if name not in kept], steps)
     print(f"To repeat this run: {run.command()}", flush=True)
     if not options.resume and not options.step:
         for log in LOGS.glob("*.log"):  # A reader could take it for a result of this run.
             log.unlink()
     journal.add(run)
-    export_settings(run)
-    results = kept | execute(with_setup(names, steps), run, journal, options.minutes or math.inf)
-    shown = with_setup(options.step, steps) if options.step else steps
+    results = kept | execute(due, run, journal, inputs, options.minutes or math.inf)
     title = " --step ".join([run.command(), *options.step])
-    listed = [results[step.name] for step in shown if step.name in results]
+    listed = [results[step.name] for step in steps if step.name in results]
     return summarize(title, listed, time.monotonic() - began)
 
 
-def list_results(run: Run, steps: Sequence[Step], journal: Journal) -> None:
-    kept = journal.results(run)
+def list_results(run: Run, steps: Sequence[Step], kept: dict[str, Result]) -> None:
     print(run.command())
     for name in (step.name for step in steps if not step.is_setup):
         print(line_of(kept[name]) if name in kept else f"{name:24}still to run")
@@ -218,17 +248,18 @@ def main() -> bool:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             sys.exit("tools/test is already running in this checkout")
-        journal = Journal(LOGS / "results.jsonl")
-        run = choose_run(options, journal)
+        journal, sources = Journal(LOGS / "results.jsonl"), read_sources(ROOT)
+        run = choose_run(options, journal, sources.product if sources else None)
         steps = steps_of(run.suite, run.fuzz_seconds)
         options.step = [part for name in options.step for part in parts_of(name, steps)]
+        steps = with_setup(options.step, steps) if options.step else steps
+        export_settings(run)  # The files of a step depend on the budget.
         if not options.list:
-            return run_steps(options, run, steps, journal)
-    shown = with_setup(options.step, steps) if options.step else steps
+            return run_steps(options, run, steps, journal, Inputs(sources, steps))
     if options.resume:
-        list_results(run, shown, journal)
+        list_results(run, steps, journal.results(run, Inputs(sources, steps).digests))
         return True
-    for step in shown:
+    for step in steps:
         print(f"{step.name:24}{'setup' if step.is_setup else 'check'}  {step.description}")
     return True
 

@@ -6,10 +6,10 @@ from execution import Step
 
 SUITES = {
     "quick": "every feature, through the program that tools/serve runs (the default)",
-    "full": "also lint, unit tests, sanitizers, fuzzers, simulations, crashes, upgrades, the "
-    "browser, the site and the client libraries; fixed seeds and short budgets",
-    "long": "the same with a random seed and long budgets, and the static analyzer, the last "
-    "release's own tests, and tests that need large downloads",
+    "full": "also lint, unit tests under ASan, fuzzers, simulations, crashes, released ledgers, "
+    "the browser, the site and the client libraries; fixed seeds and short budgets",
+    "long": "the same with a random seed and long budgets, and TSan, servers under ASan, released "
+    "programs and their tests, the static analyzer, and tests that need large downloads",
 }
 # Most tests wait more than they compute, so compilers run beside them and take the spare time.
 # A check never does: it would get so little time that its limit would end it.
@@ -31,8 +31,17 @@ def in_lane(lane: str, step: Step, niceness: int = 0) -> Step:
     return dataclasses.replace(step, lane=lane, niceness=niceness)
 
 
+def of_files(files: str, step: Step) -> Step:
+    """Without this, any edit repeats the step."""
+    return dataclasses.replace(step, files=files)
+
+
+def of_patterns(patterns: str, step: Step) -> Step:
+    return of_files(f"echo '{patterns}'", step)
+
+
 def in_parts(count: int, step: Step) -> list[Step]:
-    """The step's command must take --part."""
+    """Both of the step's commands must take --part."""
     if count == 1:
         return [step]
     return [
@@ -41,6 +50,7 @@ def in_parts(count: int, step: Step) -> list[Step]:
             name=f"{step.name}-{part}",
             description=f"{step.description}, part {part} of {count}",
             command=f"{step.command} --part {part}/{count}",
+            files=f"{step.files} --part {part}/{count}",
         )
         for part in range(1, count + 1)
     ]
@@ -51,9 +61,11 @@ def build(name: str, description: str, command: str) -> Step:
 
 
 def black_box(name: str, description: str, preset: str, suite: str, *needs: str) -> Step:
+    """`suite` may be followed by more options of run.py."""
     function = "black_box" if preset == "release" else "sanitized_black_box"
     command = f"{function} {preset} --suite {suite}"
-    return check(name, description, command, f"build-{preset}", *needs)
+    step = check(name, description, command, f"build-{preset}", *needs)
+    return of_files(f"tests/black_box/run.py --list --suite {suite}", step)
 
 
 def setup_steps(suite: str) -> list[Step]:
@@ -76,60 +88,48 @@ def quick_steps() -> list[Step]:
 
 
 def full_steps(suite: str) -> list[Step]:
-    def parts(count: int, step: Step) -> list[Step]:
-        return in_parts(count if suite == "long" else 1, step)
-
     rules = "make_preset dev rules_tests && unit_tests dev --label-regex rules"
     site = "tools/site --binary build/release/keyledger && echo '1 passed, 0 failed'"
     browser = check("browser", "the console and portal", BROWSER_TESTS, "build-release")
-    first_half, second_half = in_parts(2, browser)
+    first_half, second_half = in_parts(2, of_files(f"{BROWSER_TESTS} --list", browser))
+    console_units = check("console-units", "the console's unit tests", CONSOLE_UNIT_TESTS)
+    models = check("models", "protocols, with a model checker", "tests/model/check")
     long_tools = setup("long-tools", "fetches large test servers", "fetch_long_tools", "tools")
     downloads = [long_tools.name] if suite == "long" else []
-    features = black_box("black-box", "every feature, from outside", "release", suite, *downloads)
-    tsan_build, tsan_labels = "make_preset tsan threaded_tests", "threaded"
-    if suite == "long":
-        tsan_build += " && build tsan server_threads_tests"
-        tsan_labels += "|server_threads"
+    features = black_box(
+        "black-box", "every feature, from outside", "release", f"{suite} -x repository/", *downloads
+    )
+    repository = "black_box release repository/"
+    units = "unit_tests asan --label-exclude 'rules|simulation'"
+    simulations = "unit_tests asan --label-regex simulation"
     first = [
         *setup_steps(suite),
         setup("tools", "fetches gateways, linters and test servers", "fetch_tools", "packages"),
         *([long_tools] if suite == "long" else []),
         build("asan", "builds all code with ASan and UBSan", "make_preset asan all"),
-        build("tsan", "builds the threaded code with TSan", tsan_build),
-        build("released", "builds released programs from the history", "tests/released/build"),
         in_lane("side", check("rules", "includes, namespaces and line lengths", rules)),
-        in_lane("side", check("console-units", "the console's unit tests", CONSOLE_UNIT_TESTS)),
-        in_lane("side", check("models", "protocols, with a model checker", "tests/model/check")),
+        in_lane("side", of_patterns("tests/console/*.ts", console_units)),
+        in_lane("side", of_patterns("tests/model/*", models)),
         check("lint", "formatting, linters and type checkers", "tools/lint"),
-        check("site", "builds the manual's site and checks its links", site, "build-release"),
+        of_patterns(
+            "*.md docs/* tools/manual/*",
+            check("site", "builds the manual's site and checks its links", site, "build-release"),
+        ),
         # A browser runs one test at a time, so two run side by side.
         in_lane("side", first_half),
         second_half,
     ]
     parallel = [
-        *parts(4, features),
-        check(
-            "units-asan",
-            "unit tests and short fuzz runs under ASan",
-            "unit_tests asan --label-exclude 'rules|simulation'",
-            "build-asan",
+        *in_parts(4 if suite == "long" else 1, features),
+        # These tests read every file. In another step, they would let any edit repeat that one.
+        check("repository", "the manual, the layout and the scripts", repository, "build-release"),
+        of_files(
+            "unit_test_files '|threaded' && echo 'tests/fuzz/*'",
+            check("units-asan", "unit tests and short fuzz runs under ASan", units, "build-asan"),
         ),
-        check(
-            "simulations-asan",
-            "clusters in virtual time, under ASan",
-            "unit_tests asan --label-regex simulation",
-            "build-asan",
-        ),
-        *parts(3, black_box("black-box-asan", "servers under ASan", "asan", "asan")),
-        *parts(2, black_box("black-box-tsan", "servers under TSan", "tsan", "tsan")),
-        check(
-            "units-tsan",
-            "unit tests with several threads, under TSan",
-            f"unit_tests tsan --label-regex '{tsan_labels}'",
-            "build-tsan",
-        ),
-        *parts(
-            2, black_box("upgrade", "released programs", "release", "upgrade", "build-released")
+        of_files(
+            "unit_test_files simulation",
+            check("simulations-asan", "clusters in virtual time", simulations, "build-asan"),
         ),
     ]
     # Beside the many processes of these steps, a browser would get a third of a core.
@@ -137,13 +137,26 @@ def full_steps(suite: str) -> list[Step]:
 
 
 def long_steps() -> list[Step]:
-    def analyzer(name: str, folders: str) -> Step:
+    def analyzer(name: str, folders: str, patterns: str = "") -> Step:
         command = f"tools/tidy --analyze {folders}"
-        return check(f"analyzer-{name}", f"the static analyzer in {folders}", command)
+        step = check(f"analyzer-{name}", f"the static analyzer in {folders}", command)
+        return of_patterns(patterns, step)
 
+    threaded = "unit_tests tsan --label-regex threaded"
+    upgrade = black_box("upgrade", "released programs", "release", "upgrade", "build-released")
     own_tests = "KEYLEDGER_BINARY=build/release/keyledger tests/released/own_tests"
+    own = check("own-tests", "the last release's tests", own_tests, "build-release")
     return [
         *full_steps("long"),
+        build("tsan", "builds the threaded code with TSan", "make_preset tsan threaded_tests"),
+        build("released", "builds released programs from the history", "tests/released/build"),
+        *in_parts(3, black_box("black-box-asan", "servers under ASan", "asan", "asan")),
+        *in_parts(2, black_box("black-box-tsan", "servers under TSan", "tsan", "tsan")),
+        of_files(
+            "unit_test_files threaded",
+            check("units-tsan", "unit tests with several threads", threaded, "build-tsan"),
+        ),
+        *in_parts(2, upgrade),
         black_box("storm", "rude clients and a failing fleet", "release", "storm"),
         black_box("storm-asan", "the storm under ASan", "asan", "storm"),
         *(
@@ -152,15 +165,16 @@ def long_steps() -> list[Step]:
         ),
         analyzer("core", "ledger projections replication"),
         analyzer("http", "http"),
-        analyzer("tools", "tools"),
-        analyzer("tests", "tests"),
-        *in_parts(2, check("own-tests", "the last release's tests", own_tests, "build-release")),
+        analyzer("tools", "tools", "tools/*.?pp"),
+        analyzer("tests", "tests", "tests/*.?pp tests/CMakeLists.txt"),
+        *(of_patterns("tests/released/*", part) for part in in_parts(2, own)),
     ]
 
 
 def fuzz_steps(seconds: int) -> list[Step]:
     description = f"each fuzzer for {seconds} s"
     step = check("fuzzers", description, f"timed_fuzzers {seconds}", "build-fuzz")
+    step = of_patterns("tests/fuzz/* tests/CMakeLists.txt", step)
     return [
         build("fuzz", "builds the fuzzers for long runs", "make_preset fuzz fuzzers"),
         dataclasses.replace(step, minutes_max=step.minutes_max * max(1, seconds // 30 - 1)),

@@ -40,6 +40,12 @@ class Runner(TreeCase):
         self.assertIn("3 passed, 0 failed", self.run_among(paths).stdout)
         self.assertEqual(self.run_among(paths, "three").stdout, "1 passed, 0 failed\n")
 
+    def test_a_folder_stands_for_its_files_and_the_list_runs_none(self):
+        paths = ["test_a.py", "a/test_one.py", "a/test_two.py"]
+        self.assertIn("2 passed, 0 failed", self.run_among(paths, "a/").stdout)
+        listed = self.run_among(paths, "--list", "-x", "a/").stdout.split()
+        self.assertEqual([path.rpartition("/")[2] for path in listed], ["run.py", "test_a.py"])
+
     def test_the_parts_add_up_to_all_files(self):
         paths = [f"test_{letter}.py" for letter in "abcde"]
         said = "".join(self.run_among(paths, "-j2", "--part", f"{k}/2").stdout for k in (1, 2))

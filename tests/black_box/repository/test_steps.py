@@ -1,5 +1,6 @@
 """tools/test: its named steps, and how their results add up. Most tests give it made-up steps."""
 
+import os
 import pathlib
 import re
 import shutil
@@ -9,7 +10,7 @@ import sys
 
 from harness.program import ROOT, environment_of, eventually, run_program
 
-from repository.tree import TreeCase
+from repository.tree import Tree, TreeCase
 
 # Each step notes that it ran. It fails while the file build/fail-NAME exists, and waits for a line
 # while the pipe build/hold-NAME does.
@@ -27,11 +28,27 @@ SUITES = {"quick": "", "full": "", "long": ""}
 def steps_of(suite, fuzz_seconds):
     steps = [
         Step("build", "builds", "work build >/dev/null", lane="builds", is_setup=True),
-        Step("one", "first", "work one", ("build",)),
-        Step("two", "second", "work two"),
+        Step("one", "first", "work one", ("build",), files="echo tests/black_box/a/test_one.py"),
+        Step("two", "second", "work two", files="echo 'tests/black_box/b/test_*.py'"),
     ]
     return steps + [Step("three", "third", THIRD, ("build",))] * (suite != "quick")
 """
+# The step `three` doesn't list its files, so it depends on all.
+FILES = {
+    ".gitignore": "build/\n",
+    "build/ran": "",
+    "source": "1",
+    "docs/page.md": "",
+    "docs/unread.md": "",
+    "tests/black_box/a/__init__.py": "",
+    "tests/black_box/a/test_one.py": "from a.helper import shared\nDATA = 'tests' / 'data' / x\n",
+    "tests/black_box/a/helper.py": "from harness import common\nPAGE = 'docs/page.md'\n",
+    "tests/black_box/b/drivers/program.go": "",
+    "tests/black_box/b/test_two.py": "'Unlike docs/page.md.'\nimport harness.common\n",
+    "tests/black_box/harness/__init__.py": "",
+    "tests/black_box/harness/common.py": "",
+    "tests/data/input": "",
+}
 
 
 class Steps(TreeCase):
@@ -39,7 +56,7 @@ class Steps(TreeCase):
         self.make_clone()
 
     def make_clone(self, third="work three"):
-        self.root = self.plant({".gitignore": "build/\n", "build/ran": "", "source": "1"}).root
+        self.root = self.plant(FILES).root
         shutil.copytree(ROOT / "tests/runner", self.root / "tests/runner")
         (self.root / "tests/runner/commands.sh").write_text(COMMANDS)
         (self.root / "tests/runner/steps.py").write_text(f"THIRD = {third!r}\n{STEPS}")
@@ -64,6 +81,10 @@ class Steps(TreeCase):
     def commit(self):
         self.git("add", "--all")
         self.git("commit", "--allow-empty", "--message", "change")
+
+    def edit(self, name):
+        with (self.root / name).open("a") as file:
+            file.write("# edited\n")
 
     def ran(self):
         return [line.split() for line in (self.root / "build/ran").read_text().splitlines()]
@@ -153,7 +174,7 @@ class Steps(TreeCase):
         self.check("--resume", runs="build three", totals="6 passed, 0 failed")
         self.check("--resume", runs="", totals="6 passed, 0 failed")
 
-    def test_no_result_of_other_sources_or_settings_counts(self):
+    def test_no_result_of_another_product_or_other_settings_counts(self):
         everything = "build one two three"
         self.check("--full", runs=everything)
         changes = {
@@ -161,8 +182,9 @@ class Steps(TreeCase):
             "another edit": lambda: (self.root / "source").write_text("3"),
             "a new file": lambda: (self.root / "new").write_text("1"),
             "an edit of that": lambda: (self.root / "new").write_text("2"),
-            "a commit": self.commit,
-            "an empty commit": self.commit,
+            "its mode": lambda: (self.root / "new").chmod(0o755),
+            "a deletion": (self.root / "source").unlink,
+            "the runner": lambda: self.edit("tests/runner/commands.sh"),
         }
         for name, change in changes.items():
             with self.subTest(name):
@@ -173,14 +195,62 @@ class Steps(TreeCase):
         self.check("--long", "--seed", "1", "--step", "two", runs="two")
         self.check("--resume", runs="build one three")
 
-    def test_a_step_during_which_the_sources_changed_is_not_kept(self):
-        process = self.start_until_held("three", "--full")
-        (self.root / "source").write_text("2")
-        (self.root / "build/hold-three").write_text("\n")
-        self.assertIn("The sources have changed", process.communicate()[0])
-        (self.root / "build/hold-three").unlink()
-        (self.root / "source").write_text("1")
-        self.check("--resume", runs="build three")
+    def test_an_edit_repeats_only_the_steps_that_run_the_file(self):
+        self.check("--full", runs="build one two three")
+        for name, repeated in {
+            "tests/black_box/a/test_one.py": "one",
+            "tests/black_box/a/helper.py": "one",
+            "docs/page.md": "one",
+            "tests/data/input": "one",
+            "tests/black_box/b/test_new.py": "two",
+            "tests/black_box/b/drivers/program.go": "two",
+            "tests/black_box/harness/common.py": "one two",
+            "docs/unread.md": "",
+        }.items():
+            with self.subTest(name):
+                self.edit(name)
+                self.check("--resume", runs=f"build {repeated} three", totals="6 passed, 0 failed")
+        self.commit()
+        self.check("--resume", runs="", totals="6 passed, 0 failed")
+        self.check("--full", runs="build one two three")
+
+    def test_a_mended_test_joins_the_run_in_which_it_failed(self):
+        (self.root / "build/fail-two").touch()
+        self.check("--long", runs="build one two three", status=1)
+        seed = dict(self.ran())["two"]
+        (self.root / "build/fail-two").unlink()
+        self.edit("tests/black_box/b/test_two.py")
+        self.commit()
+        self.assertIn(f"--long --seed {seed}", self.check("--step", "two", runs="two"))
+        self.check("--resume", runs="build three", totals="6 passed, 0 failed")
+
+    def test_a_step_is_repeated_if_its_command_or_that_of_its_setup_changes(self):
+        steps = self.root / "tests/runner/steps.py"
+        self.check(runs="build one two")
+        steps.write_text(steps.read_text().replace("work build", "work build again"))
+        self.check("--resume", runs="build one")
+        steps.write_text(steps.read_text().replace("work two", "work two again"))
+        self.check("--resume", runs="two")
+
+    def test_a_step_that_cannot_list_its_files_depends_on_all(self):
+        steps = self.root / "tests/runner/steps.py"
+        steps.write_text(steps.read_text().replace('"echo tests/', '"false tests/'))
+        self.check(runs="build one two")
+        self.edit("docs/unread.md")
+        self.check("--resume", runs="build one")
+
+    def test_a_step_during_which_its_sources_changed_is_not_kept(self):
+        edits = {"source": True, "tests/data/input": True, "docs/unread.md": False}
+        for name, is_void in edits.items():
+            with self.subTest(name):
+                self.make_clone()
+                process = self.start_until_held("one", "--step", "one")
+                self.edit(name)
+                (self.root / "build/hold-one").write_text("\n")
+                self.assertEqual("of one have changed" in process.communicate()[0], is_void)
+                (self.root / "build/hold-one").unlink()
+                self.git("restore", name)
+                self.check("--resume", runs="build one two" if is_void else "two")
 
     def test_a_failure_stays_until_its_step_is_repeated_and_is_then_still_named(self):
         (self.root / "build/fail-one").touch()
@@ -247,6 +317,23 @@ class RealSteps(TreeCase):
 
     def test_a_step_brings_what_its_setup_needs(self):
         self.assertEqual(
-            self.names("--full", "--step", "upgrade"),
-            ["packages", "build-release", "tools", "build-released", "upgrade"],
+            self.names("--step", "upgrade-1"),
+            ["packages", "build-release", "tools", "build-released", "upgrade-1"],
         )
+
+    def test_every_test_is_among_the_files_of_a_step_that_lists_its_own(self):
+        """Otherwise --resume would keep a result from before an edit of that test."""
+        script = (
+            "import main; sources = main.read_sources(main.ROOT)\n"
+            "steps = [s for s in main.steps_of('long', 0) if s.files != \"echo '*'\"]\n"
+            "files = main.Inputs(sources, [s for s in steps if 'analyzer' not in s.name]).files\n"
+            "print(*set().union(*files.values()))"
+        )
+        variables = {"PYTHONPATH": str(ROOT / "tests/runner"), "KEYLEDGER_TEST_LONG": "1"}
+        found = subprocess.check_output(
+            [sys.executable, "-c", script], cwd=ROOT, env=os.environ | variables, text=True
+        )
+        test = re.compile(
+            r"tests/(?!packages/|black_box/repository/).+/(test_\w+\.py|\w+_test\.\w+)"
+        )
+        self.assert_none(set(filter(test.fullmatch, Tree().files)).difference(found.split()))
