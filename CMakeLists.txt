@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 # The version of everything. `tools/release --sync` copies it to the API description, the libraries and the chart.
-project(keyledger VERSION 0.4.0 LANGUAGES C CXX)
+project(keyledger VERSION 0.5.0 LANGUAGES C CXX)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 

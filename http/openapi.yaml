@@ -3,7 +3,7 @@
 openapi: 3.1.0
 info:
   title: keyledger
-  version: "0.4.0"
+  version: "0.5.0"
   summary: Issues, checks and revokes API keys, and records every change and check in a tamper-evident ledger.
   description: |
     A key has an ID, scopes and limits. Its client sends a token, which is returned only once, because the server
@@ -17880,7 +17880,9 @@ components:
           const: keyledger
         version:
           type: string
-          description: The program's version, such as 0.2.0, or 0.2.0+12.gc3b1834 for a build from 12 commits later.
+          description: |
+            The program's version, such as 0.2.0, or 0.2.0+12.gc3b1834 for a build from 12 commits later. Without
+            the git history, such a build is 0.2.0+dev.
         commit:
           type: [string, 'null']
           description: |

@@ -12,11 +12,23 @@ function(ask_git result)
     set(${result} "${said}" PARENT_SCOPE)
 endfunction()
 
+# The changelog says where the release is, because many clones have no tags. No commit can name itself, so
+# sources whose changelog names the release's commit are later than the release. So are those with new entries.
+file(READ ${SOURCE}/CHANGELOG.md changelog)
+string(REPLACE "." "\\." version_pattern ${VERSION})
+set(release v${VERSION})
+if(changelog MATCHES "(^|\n)## +${version_pattern} [^\n]*commit ([0-9a-f]+)")
+    set(release ${CMAKE_MATCH_2})
+    set(version ${VERSION}+dev)
+elseif(changelog MATCHES "(^|\n)## +Unreleased[^\n]*\n([ \r\n]|###[^\n]*\n)*[^# \r\n]")
+    set(version ${VERSION}+dev)
+endif()
+
 # The sources may lie in a folder of another repository, whose commits say nothing of them.
 if(STAMP AND EXISTS ${SOURCE}/.git)
     ask_git(commit rev-parse HEAD)
     string(SUBSTRING "${commit}" 0 7 commit)  # of equal length in every clone
-    ask_git(since rev-list --count v${VERSION}..HEAD)
+    ask_git(since rev-list --count ${release}..HEAD)
     if(since GREATER 0)
         set(version ${VERSION}+${since}.g${commit})
     endif()

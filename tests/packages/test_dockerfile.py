@@ -109,9 +109,10 @@ class Dockerfile(test_image.Image):
     def test_a_stage_holds_the_client_libraries(self) -> None:
         self.build("--target=libraries", f"--output={self.place}/dist")
         endings = ("py3-none-any.whl", "npm.tgz", "goproxy.tar.gz")
+        release = VERSION.partition("+")[0]  # Only the program's version counts the commits.
         self.assertEqual(
             {file.name for file in (self.place / "dist").iterdir()},
-            {f"keyledger-{VERSION}-{ending}" for ending in endings},
+            {f"keyledger-{release}-{ending}" for ending in endings},
         )
 
     def test_secrets_in_the_source_folder_stay_out_of_the_build(self) -> None:

@@ -16,6 +16,7 @@ from clients.client_driver import INSTALL_SECONDS, run
 from harness.program import ROOT, run_program
 
 from repository.pages import blocks_of
+from repository.tree import TreeCase
 
 COPIED = (
     *(".gitignore", "CHANGELOG.md", "CMakeLists.txt", "LICENSE", "http/openapi.yaml"),
@@ -163,6 +164,51 @@ class Release(unittest.TestCase):
     def test_a_rejected_commit_leaves_no_change(self):
         self.script(".git/hooks/pre-commit", "#!/bin/sh\nexit 1\n")
         self.refused("git commit")
+
+
+class Suffix(TreeCase):
+    """A build between releases says so behind its three numbers."""
+
+    def setUp(self):
+        self.root = self.plant({}).root
+        self.git("init", "--quiet")
+        self.release = self.commit("## Unreleased\n\n### Fixed\n\n## 1.2.3 (2030-01-01)\n\nOld.\n")
+
+    def git(self, *arguments):
+        identity = ("-c", "user.name=Test", "-c", "user.email=test@example.com")
+        return run("git", *identity, *arguments, cwd=self.root, environment=ISOLATED).strip()
+
+    def commit(self, changelog):
+        (self.root / "CHANGELOG.md").write_text(changelog + "\n## 1.2.2 (2029-01-01, commit abc)\n")
+        self.git("add", "CHANGELOG.md")
+        self.git("commit", "--quiet", "--allow-empty", "--message=Change")
+        return self.git("rev-parse", "HEAD")[:7]
+
+    def version(self, source="."):
+        header = self.root / "stamp.hpp"
+        settings = (f"-DSOURCE={self.root / source}", f"-DHEADER={header}", "-DVERSION=1.2.3")
+        run("cmake", *settings, "-DSTAMP=ON", "-P", ROOT / "ledger/base/version.cmake")
+        return re.search('VERSION "(.*)"', header.read_text())[1]
+
+    def test_a_release_has_none_before_and_after_it_is_tagged(self):
+        self.assertEqual(self.version(), "1.2.3")
+        self.git("tag", "v1.2.3")
+        self.assertEqual(self.version(), "1.2.3")
+        later = self.commit("## Unreleased\n\n## 1.2.3 (2030-01-01)\n")
+        self.assertEqual(self.version(), f"1.2.3+1.g{later}")
+
+    def test_it_counts_from_the_commit_in_the_changelog_without_a_tag(self):
+        for count in (1, 2):
+            later = self.commit(f"## Unreleased\n\n## 1.2.3 (2030-01-01, commit {self.release})\n")
+            self.assertEqual(self.version(), f"1.2.3+{count}.g{later}")
+        self.git("clone", "--quiet", "--depth=1", self.root.as_uri(), "shallow")
+        self.assertEqual(self.version("shallow"), "1.2.3+dev")
+        shutil.rmtree(self.root / ".git")
+        self.assertEqual(self.version(), "1.2.3+dev")
+
+    def test_new_entries_in_the_changelog_are_enough_for_one(self):
+        self.commit("## Unreleased\r\n\r\n### Fixed\r\n\r\n- A fault.\r\n## 1.2.3 (2030-01-01)\r\n")
+        self.assertEqual(self.version(), "1.2.3+dev")
 
 
 class Libraries(unittest.TestCase):
