@@ -79,6 +79,8 @@ public:
     virtual PlanUsers plan_users(std::string_view workspace, std::string_view slug) const;
     // The seq that the first of decide's events will have; the others follow it.
     virtual std::uint64_t next_seq() const = 0;
+    // Sorts the IDs that a decision derives among the others of their millisecond; may be null.
+    virtual Random* id_ranks() const { return nullptr; }
     virtual const QuotaLeases& quota_leases(const KeyId& id) const = 0;
     // The run's lease that a change of the quota's windows has ended, while its units count on in
     // the new window. Only the leader that made the change knows it.

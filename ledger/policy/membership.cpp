@@ -213,12 +213,8 @@ KeyCreated new_account(const Circumstances& given, const WorkspaceDocument& work
         account.digest = sha256(seed);
         // Otherwise the seed would be its token.
         for (std::uint8_t& byte : account.digest) byte = static_cast<std::uint8_t>(~byte);
-        // A UUID of version 7, like the ID of every key.
-        Uuid& id = account.key.uuid;
-        std::copy_n(account.digest.begin(), id.size(), id.begin());
-        for (std::size_t i = 0; i < 6; ++i) id[i] = static_cast<std::uint8_t>(time >> (40 - 8 * i));
-        id[6] = static_cast<std::uint8_t>(0x70 | (id[6] & 0x0f));
-        id[8] = static_cast<std::uint8_t>(0x80 | (id[8] & 0x3f));
+        const auto derived = std::span(account.digest).subspan<6, uuid_random_bytes>();
+        account.key.uuid = uuid7_of(given.now, derived, given.state.id_ranks());
         if (!given.state.key(account.key) && !given.state.key_of_digest(account.digest))
             return account;
     }

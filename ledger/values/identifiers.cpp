@@ -60,26 +60,26 @@ bool is_word(std::string_view text, std::size_t characters_max, Allowed allowed)
            std::all_of(text.begin(), text.end(), allowed);
 }
 
-constexpr std::size_t uuid_random_bytes = 10;
+}  // namespace
 
-Uuid uuid7_of(Timestamp now, std::span<const std::uint8_t, uuid_random_bytes> drawn) {
+Uuid uuid7_of(Timestamp now, std::span<const std::uint8_t, uuid_random_bytes> drawn,
+              Random* ranks) {
     const std::int64_t milliseconds = now.time_since_epoch().count();
     assert(milliseconds >= 0);
     assert(milliseconds < std::int64_t{1} << 48);
+    auto rank = static_cast<std::uint16_t>((drawn[0] << 8 | drawn[1]) & id_rank_max);
+    if (ranks) rank = ranks->id_rank(milliseconds, rank);
     Uuid uuid;
-    store(uuid.data(), static_cast<std::uint64_t>(milliseconds) << 16);
-    std::ranges::copy(drawn, uuid.begin() + 6);
-    uuid[6] = static_cast<std::uint8_t>((uuid[6] & 0x0f) | 0x70);
+    store(uuid.data(), static_cast<std::uint64_t>(milliseconds) << 16 | 0x7000U | rank);
+    std::ranges::copy(drawn.last<8>(), uuid.begin() + 8);
     uuid[8] = static_cast<std::uint8_t>((uuid[8] & 0x3f) | 0x80);
     return uuid;
 }
 
-}  // namespace
-
 Uuid mint_uuid7(Timestamp now, Random& random) {
     std::array<std::uint8_t, uuid_random_bytes> drawn;
     random.fill(drawn);
-    return uuid7_of(now, drawn);
+    return uuid7_of(now, drawn, &random);
 }
 
 std::vector<Uuid> mint_uuid7s(Timestamp now, Random& random, std::size_t count) {
@@ -88,7 +88,7 @@ std::vector<Uuid> mint_uuid7s(Timestamp now, Random& random, std::size_t count) 
     std::vector<Uuid> uuids(count);
     for (std::size_t i = 0; i < count; ++i) {
         const auto rest = std::span(drawn).subspan(i * uuid_random_bytes);
-        uuids[i] = uuid7_of(now, rest.first<uuid_random_bytes>());
+        uuids[i] = uuid7_of(now, rest.first<uuid_random_bytes>(), &random);
     }
     return uuids;
 }

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <cstring>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,10 +20,15 @@ namespace keyledger { inline namespace ledger {
 
 using Uuid = std::array<std::uint8_t, 16>;
 
-// 48 bits of milliseconds, then version 7, variant 2, and 74 random bits.
+// 48 bits of milliseconds, version 7, 12 bits of Random::id_rank, variant 2, and 62 random bits.
+// With system_random(), a later ID is higher even within a millisecond, but can't be guessed.
 Uuid mint_uuid7(Timestamp now, Random& random);
-// The same for many, with one call of `random`.
+// The same for many, with one call of Random::fill.
 std::vector<Uuid> mint_uuid7s(Timestamp now, Random& random, std::size_t count);
+
+// The same from bytes that the caller drew or derived. Without `ranks`, they also give the rank.
+inline constexpr std::size_t uuid_random_bytes = 10;
+Uuid uuid7_of(Timestamp now, std::span<const std::uint8_t, uuid_random_bytes> drawn, Random* ranks);
 
 // "019abc...-....", lower case, RFC 9562 section 4.
 std::string to_text(const Uuid& uuid);

@@ -107,6 +107,9 @@ public:
         std::ranges::copy(std::span(unused_).last(bytes.size()), bytes.begin());
         unused_.resize(unused_.size() - bytes.size());
     }
+    std::uint16_t id_rank(std::int64_t millisecond, std::uint16_t drawn) override {
+        return source_.id_rank(millisecond, drawn);
+    }
 
 private:
     Random& source_;

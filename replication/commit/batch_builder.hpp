@@ -41,7 +41,9 @@ struct Receipt {
 class BatchBuilder {
 public:
     BatchBuilder(const EventLog& log, const Tables& tables, const Clock& clock, Random& random)
-        : log_(log), tables_(tables), clock_(clock), random_(random), growing_(log, tables) {}
+        : log_(log), tables_(tables), clock_(clock), random_(random), growing_(log, tables) {
+        growing_.view().rank_ids_by(random);
+    }
 
     // Forgets the last batch, which by now is in the tables. `tree` is as for a GrowingBatch.
     void clear(const TreeWriter* tree = nullptr);

@@ -52,6 +52,10 @@ public:
     // As in PendingHistory.
     void answer_from(Readings* readings) { history_.answer_from(readings); }
 
+    // `ranks` outlives the view.
+    void rank_ids_by(Random& ranks) { id_ranks_ = &ranks; }
+    Random* id_ranks() const override { return id_ranks_; }
+
     // Where the next event of that stream goes on.
     StreamHead head(const Stream& stream) const;
     Timestamp ledger_time() const { return ledger_time_; }
@@ -128,6 +132,7 @@ private:
     RateCell* rate_cell(const RateId& id) const;
 
     const Tables& tables_;
+    Random* id_ranks_ = nullptr;
     PendingHistory history_;
     LedgerState state_;
     // Those that have changed, and those that were asked for: the tables hold them packed.

@@ -4,8 +4,10 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <numeric>
 #include <unordered_set>
+#include <utility>
 
 namespace keyledger {
 
@@ -80,6 +82,38 @@ TEST_CASE("a later UUIDv7 sorts after an earlier one, as bytes and as a key's id
         CHECK(to_text(last) < to_text(next));
         last = next;
     }
+}
+
+TEST_CASE("the process's UUIDs ascend within a millisecond, also if times take turns") {
+    const std::array times{Timestamp(Duration(5'001)), Timestamp(Duration(5'000))};
+    std::array<Uuid, 2> last{};
+    for (int round = 0; round < 2'048 / 4; ++round) {
+        for (std::size_t which = 0; which < times.size(); ++which) {
+            std::vector<Uuid> minted = mint_uuid7s(times[which], system_random(), 3);
+            minted.push_back(mint_uuid7(times[which], system_random()));
+            for (const Uuid& uuid : minted) REQUIRE(std::exchange(last[which], uuid) < uuid);
+        }
+    }
+    CHECK(last[1] < last[0]);
+}
+
+TEST_CASE("a UUID tells nothing about the last 62 bits of the next one") {
+    const std::vector<Uuid> uuids = mint_uuid7s(Timestamp(Duration(6'000)), system_random(), 2'001);
+    for (int bit = 0; bit < 62; ++bit) {
+        int flips = 0;
+        for (std::size_t i = 1; i < uuids.size(); ++i)
+            flips += static_cast<int>((half(uuids[i - 1], 1) ^ half(uuids[i], 1)) >> bit & 1);
+        CAPTURE(bit);
+        CHECK(std::abs(flips - 1'000) < 200);  // nine standard deviations
+    }
+}
+
+TEST_CASE("more UUIDs than a millisecond has ranks keep its time, and stay distinct") {
+    std::vector<Uuid> uuids = mint_uuid7s(Timestamp(Duration(7'000)), system_random(), 10'000);
+    CHECK(std::ranges::is_sorted(uuids, {}, [](const Uuid& uuid) { return half(uuid, 0); }));
+    CHECK(half(uuids.back(), 0) == (7'000U << 16 | 0x7000U | id_rank_max));
+    std::ranges::sort(uuids);
+    CHECK(std::ranges::adjacent_find(uuids) == uuids.end());
 }
 
 TEST_CASE("a key's id is its UUID in Crockford's base 32") {
