@@ -9,6 +9,8 @@ FULL = (
     "cluster_faults",
     "soak",
     "slow_disks",
+    "stored_ledgers",
+    "rolling_restart",
     "runbooks",
     "bring_back",
     "money_model",
@@ -81,6 +83,8 @@ FULL = (
     "customer_routes",
     "terminal_customers",
     "overdraft_charges",
+    "proof_dates",
+    "old_scripts",
     "site",
     "steps",
     "tidy",
@@ -89,9 +93,8 @@ FULL = (
 # They need the released programs, which tests/released/build makes.
 UPGRADE = ("rolling_upgrade", "released_*")
 # They need an older release, which only a long run builds.
-OLDER_RELEASE = budget(
-    ("released_watch", "released_format_5", "released_0_3_0", "released_index"), ()
-)
+OLDER_RELEASE = ("released_watch", "released_format_5", "released_0_3_0", "released_index")
+OLDER_RELEASE += ("released_periods", "released_reports", "released_restore", "released_token_from")
 
 # They download whole toolchains, or repeat a long file against a light edge.
 LONG = ("edge_gateways", "generated_clients", "keycloak", "real_collector", "real_witnesses")
@@ -231,7 +234,7 @@ SUITES = {
     "full": ((), UPGRADE + LONG),
     "long": ((), (*UPGRADE, "storm")),
     "storm": (("storm",), ()),
-    "upgrade": (UPGRADE, OLDER_RELEASE),
+    "upgrade": (UPGRADE, budget(OLDER_RELEASE, ())),
     "asan": (ASAN + budget((), MORE_ASAN), ()),
     "tsan": (TSAN + budget((), MORE_TSAN), ()),
 }

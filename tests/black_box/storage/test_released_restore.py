@@ -1,12 +1,10 @@
-"""A restore is still recorded if an older program serves the ledger first."""
+"""A restore is still recorded if release 0.4.0, which records none, serves the ledger first."""
 
 from harness.program import Server
 from harness.restorable import stored_events
-from upgrade.released import ALL_RELEASES
+from upgrade.released import RELEASE_0_4_0
 
 from storage.backups import BackupCase
-
-RELEASE = next(release for release in ALL_RELEASES if release.commit == "6b93a22")
 
 
 class ServedByARelease(BackupCase):
@@ -19,7 +17,7 @@ class ServedByARelease(BackupCase):
         kept = len(stored_events(data))
         old = Server()
         self.addCleanup(old.close)
-        old.binary, old.data = RELEASE.binary, data
+        old.binary, old.data = RELEASE_0_4_0.binary, data
         for _ in range(2):
             old.start().stop()
             self.serve(data).stop()

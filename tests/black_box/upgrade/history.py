@@ -63,6 +63,9 @@ class Ledger(RunsProgram, MovedServer):
         body.pop("nextCursor", None)
         if path.endswith("/statements"):
             del body["seq"]  # the ledger's newest event, which each recorded request moves
+            for statement in body["items"]:
+                if not statement["final"]:
+                    del statement["gaps"]  # to which the crash or restore of a test adds its own
         return {"status": 200, "body": body}
 
     def verdict(self, token, question):
@@ -71,6 +74,8 @@ class Ledger(RunsProgram, MovedServer):
         for holder in (answer, answer.get("account") or {}):
             for limit in ("rateLimit", "quota"):
                 holder[limit] = (holder.get(limit) or {}).get("limit")
+        if named := answer.get("namedLimits"):
+            answer["namedLimits"] = {name: one["limit"] for name, one in named.items()}
         return answer
 
 
@@ -81,6 +86,8 @@ class History:
         self.ledger, self.format, self.workspace = ledger, format, workspace
         self.ask = ledger.ask
         self.home = f"/v1/workspaces/{workspace}"
+        # Format 6 gets a workspace of its own, since meters would change the other verdicts.
+        self.metered = f"/v1/workspaces/metered-{workspace}"
         self.ids, self.tokens, self.paths = {}, {}, []
         self.random = random.Random(SEED)
 
@@ -109,6 +116,11 @@ class History:
             self.write_administration()
         if self.format >= 5:
             self.write_terms()
+        if self.format >= 6:
+            self.write_price_list()
+            self.write_metered_customers()
+            self.write_trade()
+            self.write_debts()
 
     def write_workspace(self):
         environments = [
@@ -243,7 +255,7 @@ class History:
         self.paths += ["/v1/edge-groups", f"/v1/reviews/{review['id']}"]
 
     def write_terms(self):
-        self.ask("POST", "/v1/ledger:upgrade", {"format": 5})
+        self.ask("POST", "/v1/ledger:upgrade", {"format": self.format})
         for slug, limit in (("small", 100), ("large", 500)):
             plan = {"slug": slug, "quota": {"limit": limit, "window": "month", "overdraft": 5}}
             plan["keyRateLimit"] = {"limit": 1000, "window": "1s"}
@@ -277,6 +289,107 @@ class History:
         self.ask("PATCH", strict, rules)
         self.key("strict", strict, owner="wayne", resource=AGENT)
         self.paths += [strict, f"{strict}/customers/wayne", f"{customers}?limit=100"]
+
+    def write_price_list(self):
+        body = {
+            "slug": f"metered-{self.workspace}",
+            "name": "Metered",
+            "prefix": f"m{self.workspace[:2]}",
+            "environments": [
+                {"name": "live", "tag": "live"},
+                {"name": "staging", "tag": "stage"},
+                {"name": "test", "tag": "test", "free": True},
+            ],
+            "meters": {"emails": {}, "leads": {"scopes": ["leads:read"]}},
+            "tokenFrom": [
+                {"header": "apikey"},
+                {"header": "Authorization", "scheme": "Token"},
+                {"query": "key"},
+            ],
+            "portal": {"statements": False},
+        }
+        self.ask("POST", "/v1/workspaces", body)
+        burst = {"kind": "rate", "meter": "checks", "limit": 1000, "window": "1s", "per": "key"}
+        emails = {"kind": "quota", "meter": "emails", "limit": 10, "window": "month"}
+        leads = {"kind": "quota", "meter": "leads", "limit": 1000, "window": "month"}
+        limits = {
+            "burst": burst | {"except": ["emails"]},
+            "emails": emails | {"overage": 500},
+            "leads": leads | {"overage": "unlimited", "overdraft": 5},
+            "yearly": emails | {"meter": "checks", "limit": 9000, "window": "year"},
+        }
+        limits["yearly"] |= {"timeZone": "Europe/Madrid", "anchor": "2026-03-27"}
+        for slug, limit in (("starter", 20), ("growth", 30)):
+            plan = {"slug": slug, "quota": {"limit": limit, "window": "month"}}
+            plan |= {"namedLimits": limits, "scopes": ["leads:*"]}
+            self.ask("POST", f"{self.metered}/plans", plan)
+        self.paths += [self.metered, f"{self.metered}/plans?limit=100"]
+
+    def customer(self, owner, **terms):
+        """Their billing period ends tonight, so a recording has its final statement."""
+        path = f"{self.metered}/customers/{owner}"
+        tomorrow = rfc3339(self.ledger.now() + DAY)[:10]
+        self.ask("PUT", path, {"plan": "starter", "billingAnchor": tomorrow, **terms})
+        self.paths += [path, f"{path}/statements"]
+        return path
+
+    def write_metered_customers(self):
+        """Units are paid by two plans and by credits, and some remain overage."""
+        stark = self.customer("stark", namedLimits={"emails": {"overage": 400}})
+        self.key("metered", self.metered, owner="stark", scopes=SCOPES)
+        self.key("free", self.metered, owner="stark", environment="test")
+        session = self.ask("POST", f"{self.metered}/portal-sessions", {"owner": "stark"})
+        self.ask("POST", f"{stark}:charge", {"cost": 26, "meters": {"emails": 40}})
+        self.ask("POST", f"{stark}:credit", {"units": 4})
+        self.ask("POST", f"{stark}:credit", {"units": 7, "meter": "emails"})
+        self.ask("PATCH", stark, {"plan": "growth"})
+        self.ask("POST", f"{stark}:charge", {"cost": 19, "meters": {"emails": 5}})
+        self.ask("POST", f"{stark}:refund", {"cost": 2, "meters": {"emails": 3}})
+        self.ask("POST", f"{stark}:credit", {"units": 500})
+
+        portal = f"/portal/metered-{self.workspace}/v1/customer"
+        self.ask("PATCH", self.metered, {"portal": {"statements": True}})
+        self.ask("PATCH", portal, {"overageCaps": {"emails": 300}}, token=session["token"])
+
+        later = rfc3339(self.ledger.now() + 100 * DAY)
+        lapsed = self.customer("lapsed", plan="growth", expiresAt=later)
+        self.ask("POST", f"{lapsed}:charge", {"cost": 35})
+        self.ask("PATCH", lapsed, {"plan": "starter"})
+        self.ask("POST", f"{lapsed}:suspend", {})
+
+        # What an owner used before becoming a customer is their opening bill.
+        quota = {"limit": 1000, "window": "month"}
+        early = self.key("adopted", self.metered, owner="early", quota=quota)
+        self.ask("POST", f"{early}:charge", {"cost": 6})
+        self.ask("POST", f"{self.metered}/customers:adopt", {})
+        self.paths.append(f"{self.metered}/customers?limit=100")
+
+    def write_trade(self):
+        """A key's refund takes the newer units of another environment."""
+        trader = self.customer("trader")
+        live = self.key("traded", self.metered, owner="trader")
+        staging = self.key("staged", self.metered, owner="trader", environment="staging")
+        self.ask("POST", f"{trader}:credit", {"units": 5})
+        self.ask("POST", f"{live}:charge", {"cost": 22})
+        self.ask("POST", f"{staging}:charge", {"cost": 9})
+        self.ask("POST", f"{live}:refund", {"cost": 3})
+
+    def write_debts(self):
+        """A debt rests while another quota applies. A quota that returns is recounted."""
+        never, month = {"limit": 10, "window": None}, {"limit": 1000, "window": "month"}
+        for name, credits, returns in (
+            ("resting", 4, False),
+            ("in debt", 4, True),
+            ("in credit", 900, True),
+        ):
+            key = self.key(name, self.metered, quota=never)
+            self.ask("POST", f"{key}:charge", {"cost": 25})
+            self.ask("POST", f"{key}:credit", {"units": credits})
+            self.ask("PATCH", key, {"quota": month})
+            self.ask("POST", f"{key}:refund", {"cost": 2})
+            self.ask("POST", f"{key}:charge", {"cost": 5})
+            if returns:
+                self.ask("PATCH", key, {"quota": never})
 
     def write_erasure(self):
         self.key("erased", owner=ERASED, metadata={"name": "Erika"})

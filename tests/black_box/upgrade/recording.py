@@ -11,6 +11,7 @@ import shutil
 import time
 import types
 
+from harness.batches import ask_batch
 from harness.cases import rfc3339
 from harness.derived import derive
 from harness.identity_provider import SERVE_FLAGS, FakeProvider
@@ -54,6 +55,10 @@ def shown_to_sessions(ledger, notes):
         ledger.ask("GET", "/v1/session", token=None, headers=headers),
         ledger.ask("GET", "/portal/acme/v1/workspaces/acme/keys", token=notes["portal_token"]),
     ]
+
+
+def final_statements(ledger, customer):
+    return [one for one in ledger.ask("GET", f"{customer}/statements")["items"] if one["final"]]
 
 
 def notice_about(receiver, key):
@@ -253,8 +258,48 @@ class RecorderOfFormat5(RecorderOfFormat4):
         history.paths.append(f"{history.home}/customers/umbrella/statements")
 
 
+class RecorderOfFormat6(RecorderOfFormat5):
+    """Adds adjusted statements, a meter's notice, and checks that share an event."""
+
+    def let_days_pass(self):
+        super().let_days_pass()
+        self.write_meter_notice()
+        self.write_shared_checks()
+
+    def write_removal(self):
+        """Then it refunds units of a period that has ended, and of a day that was removed."""
+        super().write_removal()
+        old, history = self.old, self.history
+        trader = f"{history.metered}/customers/trader"
+        eventually(lambda: final_statements(old, trader), 30, "the period's statement")
+        old.ask("POST", f"{trader}:refund", {"cost": 5})
+        old.ask("POST", f"/v1/keys/{history.ids['staged']}:charge", {"cost": 2})
+        for name, cost in (("traded", 12), ("in credit", 3)):
+            old.ask("POST", f"/v1/keys/{history.ids[name]}:refund", {"cost": cost})
+        old.ask("POST", f"{trader}:close", {})
+        old.move_clock(2 * HOUR)  # a statement waits for late reports before it is final
+        eventually(lambda: len(final_statements(old, trader)) == 2, 30, "the last statement")
+
+    def write_meter_notice(self):
+        old, history = self.old, self.history
+        body = {"url": self.receiver.url, "types": ["api_key.quota_reached"]}
+        webhook = old.ask("POST", "/v1/webhooks", body | {"workspace": "metered-acme"})
+        stark = f"{history.metered}/customers/stark"
+        old.ask("POST", f"{stark}:charge", {"cost": 0, "meters": {"emails": 12}})
+        notice_about(self.receiver, old.ask("GET", stark)["id"])
+        old.ask("DELETE", f"/v1/webhooks/{webhook['id']}")
+
+    def write_shared_checks(self):
+        history = self.history
+        history.key("shared", history.metered, quota={"limit": 1000, "window": None})
+        check = {"token": history.tokens["shared"], "cost": 7}
+        self.notes["shared_checks"] = [check | {"idempotencyKey": name} for name in "abc"]
+        for answer in ask_batch(self.old.client(), self.notes["shared_checks"]):
+            assert answer.json["valid"], answer
+
+
 RECORDERS = {1: Recorder, 2: Recorder, 3: RecorderOfFormat3}
-RECORDERS |= {4: RecorderOfFormat4, 5: RecorderOfFormat5}
+RECORDERS |= {4: RecorderOfFormat4, 5: RecorderOfFormat5, 6: RecorderOfFormat6}
 
 
 def record(release, format, folder, receiver):

@@ -33,6 +33,11 @@ class Program:
             raise HarnessError(f"{path} is missing: run tests/released/build")
         return path
 
+    @property
+    def first_format(self):
+        """What a release makes of a new ledger. Since 0.5.0, that is its highest format."""
+        return self.format if self.format >= 6 else 2
+
     def held_to(self, format_max):
         return dataclasses.replace(self, format_max=format_max)
 
@@ -48,8 +53,19 @@ ALL_RELEASES = read_releases()
 RELEASES = budget(ALL_RELEASES[-1:], ALL_RELEASES)
 # These lack the features of format 4, and the routes and proofs that came with them.
 BEFORE_FORMAT_4 = [release for release in ALL_RELEASES if release.format < 4]
-# Only a long run builds it, so the files that run it are left out of the short one in suites.py.
-RELEASE_0_3_0 = next(release for release in ALL_RELEASES if release.commit == "48c2894")
+BY_COMMIT = {release.commit: release for release in ALL_RELEASES}
+# Only a long run builds these, so suites.py leaves the files that run them out of a short one.
+RELEASE_0_3_0, RELEASE_0_4_0 = BY_COMMIT["48c2894"], BY_COMMIT["6b93a22"]
+
+
+def releases_reading(format):
+    return [release for release in RELEASES if release.format >= format]
+
+
+def formats_added_by(release):
+    """A release that added none still counts for its highest."""
+    earlier = [one.format for one in ALL_RELEASES[: ALL_RELEASES.index(release)]]
+    return range(min(max(earlier, default=0) + 1, release.format), release.format + 1)
 
 
 def programs_below(format):

@@ -10,7 +10,7 @@ from harness.identity_provider import FakeProvider
 from harness.light_edge import EdgeCase
 from harness.program import Server, eventually
 
-from upgrade import test_released_proof_dates
+from upgrade import test_proof_dates
 from upgrade.released import RELEASE_0_3_0, TODAY, AgedLightEdge, RunsProgram
 from upgrade.test_released_overdrafts import first_uses
 from upgrade.test_rolling_upgrade import SECONDS
@@ -95,7 +95,7 @@ class BesideALightEdge(EdgeCase):
         )
 
 
-class ProofDatesOfAnOlderServer(test_released_proof_dates.ProofDates):
+class ProofDatesOfAnOlderServer(test_proof_dates.ProofDates):
     """It sends no `datedBy`, so the command and the script add it."""
 
     format = 4

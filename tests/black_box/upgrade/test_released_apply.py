@@ -2,9 +2,9 @@
 
 from apply.apply_case import UNCHANGED, ApplyCase
 from harness.program import Server
-from harness.terminal import CONFLICT, NOT_FOUND
+from harness.terminal import NOT_FOUND
 
-from upgrade.released import BEFORE_FORMAT_4, RELEASES, TODAY, RunsProgram
+from upgrade.released import BEFORE_FORMAT_4, RELEASES, RunsProgram
 
 
 class ChosenServer(RunsProgram, Server):
@@ -12,8 +12,8 @@ class ChosenServer(RunsProgram, Server):
 
 
 class ReleasedServers(ApplyCase):
-    def use(self, program, arguments=()):
-        self.server = ChosenServer(arguments)
+    def use(self, program):
+        self.server = ChosenServer()
         self.addCleanup(self.server.close)
         self.server.program = program
         self.server.init()
@@ -33,12 +33,3 @@ class ReleasedServers(ApplyCase):
                 self.apply({"workspaces": [self.shop | {"name": name}]})
                 self.assertEqual(self.root.get(self.path).json["name"], name)
             self.assertEqual(self.apply(self.cli("apply", "--export").stdout), UNCHANGED)
-
-    def test_a_webhooks_name_needs_format_4(self):
-        self.use(TODAY.held_to(3), self.arguments)
-        self.apply({"workspaces": [self.shop], "webhooks": [self.hook]}, status=CONFLICT)
-        self.assertEqual(
-            self.root.post("/v1/webhooks", self.hook).json["rule"], "upgrade_unfinished"
-        )
-        self.assertEqual(list(self.secrets.iterdir()), [])
-        self.expect(self.root.post("/v1/webhooks", self.hook | {"name": None}), 201)

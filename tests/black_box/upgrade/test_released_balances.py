@@ -1,4 +1,7 @@
-"""Today's program and 0.4.0 agree on balances and statements, side by side and after an upgrade."""
+"""Today's program and the releases since 0.4.0 agree on balances and statements.
+
+They do so side by side and after an upgrade, in the highest format of the release.
+"""
 
 import tempfile
 import time
@@ -12,11 +15,10 @@ from harness.moved_clock import DAY, QUIET_MOMENT, MovedClock
 from harness.program import Server, eventually
 
 from upgrade.history import Ledger
-from upgrade.released import TODAY, RunsProgram, programs_below
+from upgrade.recorded_ledgers import differences
+from upgrade.released import TODAY, Program, RunsProgram, add_case, releases_reading
 from upgrade.rolling_traffic import Key, Persistent
-from upgrade.test_released_ledgers import differences
 
-RELEASE = programs_below(6)[-1]
 SECONDS = 60
 HOME = "/v1/workspaces/shop"
 PLANS = {
@@ -53,13 +55,15 @@ SECOND_MONTH: Month = {
 }
 
 
-class Billing(unittest.TestCase):
+class Billing:
+    release: Program
+
     def open_shop(self, nodes: list[Server], clock: MovedClock) -> None:
         self.nodes, self.clock = nodes, clock
         self.keys: dict[str, Key] = {}
         self.connect()
-        upgrade = "POST", "/v1/ledger:upgrade", {"format": 5}, (200, 409)
-        eventually(lambda: self.ask(*upgrade).status == 200, SECONDS, "format 5")
+        upgrade = "POST", "/v1/ledger:upgrade", {"format": self.release.format}, (200, 409)
+        eventually(lambda: self.ask(*upgrade).status == 200, SECONDS, "the release's format")
         shop = {"slug": "shop", "name": "Shop", "prefix": "shop"}
         environments = [{"name": "live", "tag": "live"}]
         self.ask("POST", "/v1/workspaces", {**shop, "environments": environments}, (201,))
@@ -131,7 +135,7 @@ class UpgradedServer(Billing):
         self.connect()
 
     def test_balances_and_statements_outlast_a_rebuild_and_the_move_to_format_6(self) -> None:
-        ledger = Ledger(RELEASE, int(QUIET_MOMENT - time.time()))
+        ledger = Ledger(self.release, int(QUIET_MOMENT - time.time()))
         self.addCleanup(ledger.close)
         ledger.init()
         self.open_shop([ledger.start()], ledger.clock)
@@ -148,18 +152,23 @@ class UpgradedServer(Billing):
             }
 
         released = answers()
-        for number in 5, 6:
+        for number in range(self.release.format, 7):
             for arguments in (), ("--rebuild",):
                 self.restart(ledger, *arguments)
                 upgraded = self.ask("POST", "/v1/ledger:upgrade", {"format": number})
                 self.assertEqual(upgraded.json["format"], number)
                 self.assertEqual(list(differences(released, answers())), [], (number, arguments))
 
-        # Nothing says how the units from before the move were paid. The next period has none.
         self.end_month()
         used = [one for one in self.final_statements(ledger).values() if one["cost"]]
         self.assertGreater(len(used), len(self.keys))
-        self.assertEqual({one[part] for one in used for part in SPLIT}, {None})
+        for one in used:
+            split = [one[part] for part in SPLIT]
+            if self.release.format >= 6:
+                self.assertEqual(sum(split), one["cost"], one)
+            else:
+                # Nothing says how units from before the move were paid. The next period has none.
+                self.assertEqual(split, [None] * len(SPLIT), one)
         credits = self.balance("indebted")["credits"]
         self.act("indebted", "charge", 100 + credits + 7)
         (current,) = self.read(f"{HOME}/customers/indebted/statements?period=current")["items"]
@@ -175,13 +184,13 @@ class SteadyNode(RunsProgram, Node):
 class MixedPair(Cluster):
     """A released voter and one of today, with one clock."""
 
-    def __init__(self, clock: MovedClock) -> None:
-        self.clock = clock
+    def __init__(self, release: Program, clock: MovedClock) -> None:
+        self.release, self.clock = release, clock
         super().__init__(2)
 
     def make_node(self) -> Node:
         node = SteadyNode()
-        node.program = TODAY if self.nodes else RELEASE
+        node.program = TODAY if self.nodes else self.release
         node.environment = self.clock.environment
         return node
 
@@ -217,7 +226,7 @@ class MixedCluster(Billing):
 
     def test_all_nodes_agree_whichever_version_leads(self) -> None:
         clock = MovedClock(self.enterContext(tempfile.TemporaryDirectory()), QUIET_MOMENT)
-        cluster = MixedPair(clock)
+        cluster = MixedPair(self.release, clock)
         self.addCleanup(cluster.close)
         old, new = cluster.nodes
         self.open_shop(cluster.nodes, clock)
@@ -235,9 +244,15 @@ class MixedCluster(Billing):
             self.assertEqual(list(differences(*statements)), [])
             for owner in self.keys:
                 self.balance(owner)
-        self.assertEqual(self.read("/v1/cluster", new)["format"], 5)
+        self.assertEqual(self.read("/v1/cluster", new)["format"], self.release.format)
         for node in old, new:
             node.stop()
         # The way back stays open: the release derives the same rows as today's program has stored.
         old.run("audit", "verify", "--data", new.data, "--derived")
         new.run("audit", "verify", "--data", old.data, "--derived")
+
+
+for release in releases_reading(5):
+    for tests in UpgradedServer, MixedCluster:
+        name = f"{tests.__name__}Of_{release.commit}"
+        add_case(globals(), (tests, unittest.TestCase), name, release=release)

@@ -21,5 +21,6 @@ class FirstStart(unittest.TestCase):
                 token = server.init()
                 for server.program in programs:
                     server.start()
-                    self.assertEqual(server.client(token).get("/v1/cluster").json["format"], 2)
+                    status = server.client(token).get("/v1/cluster").json
+                    self.assertEqual(status["format"], release.first_format)
                     server.stop()

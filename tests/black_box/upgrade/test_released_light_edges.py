@@ -6,7 +6,7 @@ from harness.light_edge import make_group
 from harness.program import eventually
 
 from upgrade.history import History, Ledger
-from upgrade.released import BEFORE_FORMAT_4, RELEASES, TODAY, AgedLightEdge, add_case
+from upgrade.released import TODAY, AgedLightEdge, add_case, releases_reading
 
 
 class MixedLightEdges:
@@ -18,6 +18,12 @@ class MixedLightEdges:
 
         eventually(has_code, 30, code)
 
+    def expect_meters(self, edge, history):
+        """The key's customer has used 42 emails, and may use 10 and 300 of overage."""
+        for emails, code in ((1, "valid"), (300, "quota_exceeded")):
+            check = {"token": history.tokens["metered"], "meters": {"emails": emails}}
+            self.assertEqual(edge.client().post("/v1/verify", check).json["code"], code)
+
     def upgrade_an_edge_of(self, program):
         voter = Ledger(program, 0)
         self.addCleanup(voter.close)
@@ -25,7 +31,12 @@ class MixedLightEdges:
         voter.init()
         history = History(voter.start(), 4, "acme")
         history.write_workspace()
-        edge = AgedLightEdge(voter, make_group(voter, "edges", ["acme"], ()))
+        workspaces, has_meters = ["acme"], self.release.format >= 6
+        if has_meters:
+            history.write_price_list()
+            history.write_metered_customers()
+            workspaces.append("metered-acme")
+        edge = AgedLightEdge(voter, make_group(voter, "edges", workspaces, ()))
         self.addCleanup(edge.close)
         for edge.program in (self.release, TODAY, self.release):
             path = history.key("counted", quota={"limit": 100})
@@ -35,6 +46,8 @@ class MixedLightEdges:
             self.assertLess(voter.ask("GET", path)["quota"]["remaining"], 100)
             voter.ask("POST", f"{path}:revoke", {})
             self.expect_code(edge, token, "revoked")
+            if has_meters:
+                self.expect_meters(edge, history)
             edge.stop()
 
     def test_an_edge_is_upgraded_and_rolled_back_under_a_released_voter(self):
@@ -44,7 +57,6 @@ class MixedLightEdges:
         self.upgrade_an_edge_of(TODAY)
 
 
-for release in RELEASES:
-    if release not in BEFORE_FORMAT_4:
-        bases = MixedLightEdges, unittest.TestCase
-        add_case(globals(), bases, f"Beside_{release.commit}", release=release)
+for release in releases_reading(4):
+    bases = MixedLightEdges, unittest.TestCase
+    add_case(globals(), bases, f"Beside_{release.commit}", release=release)

@@ -1,12 +1,10 @@
-"""Unknown periods, where the auditor or the restore is of a released version."""
+"""Unknown periods, where the auditor or the restore is of release 0.4.0."""
 
 from audit.auditor import run_script
 from audit.test_unknown_periods import PeriodCase
 from harness.program import run_program
 
-from upgrade.released import ALL_RELEASES
-
-RELEASE = next(release for release in ALL_RELEASES if release.commit == "6b93a22")
+from upgrade.released import RELEASE_0_4_0
 
 
 class OldAuditorAfterARestore(PeriodCase):
@@ -26,17 +24,19 @@ class OldAuditorAfterARestore(PeriodCase):
         }
         source = self.source()
         for folder, status in expected.items():
-            old = run_program("audit", "verify-reports", folder, *source, binary=RELEASE.binary)
+            old = run_program(
+                "audit", "verify-reports", folder, *source, binary=RELEASE_0_4_0.binary
+            )
             self.assertEqual(old.returncode, status, old.stdout + old.stderr)
 
 
-class AfterARestoreByTheLastRelease(PeriodCase):
+class AfterARestoreByTheOldRelease(PeriodCase):
     def test_another_origin_shows_it(self) -> None:
         kept = self.key(self.workspace()).document
         self.keep_checkpoint(kept["seq"])
         backup = self.back_up()
         created = self.admin(["*"]).document["createdAt"]
-        self.restore(backup, "--origin", "other.example/log", binary=RELEASE.binary)
+        self.restore(backup, "--origin", "other.example/log", binary=RELEASE_0_4_0.binary)
         (period,) = (item for item in self.items("unknown") if "changes" in item["missing"])
         self.assertEqual(period["cause"], "restore")
         self.assertTrue(kept["createdAt"] <= period["from"] <= created <= period["until"], period)

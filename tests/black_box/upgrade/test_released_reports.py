@@ -11,9 +11,7 @@ from harness.cases import seconds_of, wait_past
 from harness.moved_clock import HOUR
 from harness.program import run_program
 
-from upgrade.released import ALL_RELEASES
-
-RELEASE = next(release for release in ALL_RELEASES if release.commit == "6b93a22")
+from upgrade.released import RELEASE_0_4_0
 
 
 class OldAuditor(ExportCase):
@@ -27,20 +25,14 @@ class OldAuditor(ExportCase):
 
     def old_audit(self, *arguments, status=0):
         environment = self.environment()
-        result = run_program("audit", *arguments, binary=RELEASE.binary, environment=environment)
+        result = run_program(
+            "audit", *arguments, binary=RELEASE_0_4_0.binary, environment=environment
+        )
         self.assertEqual(result.returncode, status, result.stdout + result.stderr)
         return result.stdout
 
-    def save_as_next_release(self, name):
-        """A build from a clone without tags has the version of the last release."""
-        folder = self.save(name)
-        for path in folder.glob("*.json"):
-            edit(path, lambda saved: saved["report"].update(program="keyledger 99.0.0"))
-        cover_up(folder)
-        return folder
-
     def test_it_verifies_access_and_requests_in_folders_of_their_own(self):
-        folders = [self.save_as_next_release(name) for name in ("access", "requests")]
+        folders = [self.save(name) for name in ("access", "requests")]
         source = self.source()
         for folder in folders:
             self.old_audit("verify-reports", folder, *source)
@@ -53,7 +45,7 @@ class OldAuditor(ExportCase):
         self.check(folder, source)
 
     def test_in_a_new_folder_it_objects_only_to_the_two_added_files(self):
-        folder = self.save_as_next_release("all")
+        folder = self.save("all")
         said = self.old_audit("verify-reports", folder, *self.source(), status=INTEGRITY)
         for name in "access", "requests":
             self.assertIn(f"{name}.json: added file", said)

@@ -3,16 +3,15 @@
 from harness.light_edge import EdgeCase
 from harness.program import eventually
 
-from upgrade.released import TODAY, AgedLightEdge, programs_below
+from upgrade.released import RELEASE_0_4_0, TODAY, AgedLightEdge
 from upgrade.test_rolling_upgrade import SECONDS, WORKSPACE, Rolling
 
-RELEASE = programs_below(6)[-1]
 KONG = {"tokenFrom": [{"header": "apikey"}]}
 
 
 class BesideAFullNode(Rolling):
     def test_the_format_moves_after_the_last_upgrade(self) -> None:
-        self.begin(RELEASE, voters=1, edges=1)
+        self.begin(RELEASE_0_4_0, voters=1, edges=1)
         voter, edge = self.cluster.nodes
         self.restart(voter, TODAY)
         upgrade = "POST", "/v1/ledger:upgrade", {"format": 5}, (200, 409)
@@ -34,7 +33,7 @@ class BesideALightEdge(EdgeCase):
         key, path = self.key(home), f"/v1/workspaces/{home}"
         edge = AgedLightEdge(self.server, self.group(home))
         self.edges.append(edge)
-        edge.program = RELEASE
+        edge.program = RELEASE_0_4_0
         edge.start()
         self.assertEqual(self.problem(self.root.patch(path, KONG), 409)["rule"], "edge_too_old")
         self.assertEqual(self.verify(key.token, edge.client())["code"], "valid")

@@ -1,59 +1,58 @@
 """Nodes that are restarted and upgraded one after the other, while clients write, check and spend.
 
-The older program is each of the released ones (tests/released/build), and today's with
-`--format-max 1`. What clients noticed is printed, and written to
-build/test-logs/rolling-upgrade.txt.
+The older program is each of the released ones (tests/released/build). What clients noticed is
+printed, and written to build/test-logs/rolling-upgrade.txt.
 
-On a busy machine an election can come at any moment. So every call is made until it has an answer,
-and what needs a certain leader is repeated until that node has led throughout.
+With the server's default timeout, an election can come at any moment on a busy machine. So every
+call is made until it has an answer, and what needs a certain leader is repeated until that node has
+led throughout.
 """
 
-import re
 import unittest
 
 from harness.budget import budget
-from harness.cluster import Cluster, Node
-from harness.program import ROOT, START_SECONDS, HarnessError, eventually, in_threads
+from harness.cluster import Cluster, Node, quick_election
+from harness.program import ROOT, eventually
 
 from upgrade.released import RELEASES, TODAY, RunsProgram, add_case
-from upgrade.rolling_traffic import Persistent, Spender, Traffic, Writer
+from upgrade.rolling_traffic import COST, Persistent, Spender, Traffic, Writer
 
 FIGURES = ROOT / "build" / "test-logs" / "rolling-upgrade.txt"
 STEPS = budget(3, 12)  # of each client, in each state of the cluster
-LAST_UNITS = budget(1500, 8000)
 SECONDS = 60  # for anything to come true
-CONFIGURATION = 78
 LIMIT = 100_000_000
 WORKSPACE = "rolling"
 CUSTOMER = f"/v1/workspaces/{WORKSPACE}/customers/globex"
-HELD_BACK = TODAY.held_to(1)
+DEFAULT_ELECTION = quick_election("it measures pauses with the server's own default", 0.5)
 OF_FORMAT_3 = {"allowedOrigins": ["https://app.example.com"]}
 OF_FORMAT_4 = {"allowedOrigins": ["tauri://localhost"]}
 
 
 class AgedNode(RunsProgram, Node):
-    def __init__(self, program):
-        super().__init__(["--election-timeout", "500ms"])  # the default
+    def __init__(self, program, arguments=()):
+        super().__init__(arguments)
         self.program = program
 
 
 class AgedCluster(Cluster):
     """`program` is that of the nodes that are added."""
 
-    def __init__(self, program, voters, edges):
+    def __init__(self, program, voters, edges, arguments):
         self.program = program
-        super().__init__(voters, edges)
+        super().__init__(voters, edges, arguments)
 
     def make_node(self):
-        return AgedNode(self.program)
+        return AgedNode(self.program, self.arguments)
 
 
 class Rolling(unittest.TestCase):
     """Each test has a cluster of its own, since none is as it was afterwards."""
 
+    election = ()
+
     def begin(self, program, voters=3, edges=0):
         self.shape = voters, edges
-        self.cluster = AgedCluster(program, voters, edges)
+        self.cluster = AgedCluster(program, voters, edges, self.election)
         self.addCleanup(self.cluster.close)
         self.asker = Persistent(self.cluster.nodes, self.cluster.token)
         self.guest = Persistent(self.cluster.nodes)
@@ -152,21 +151,11 @@ class Rolling(unittest.TestCase):
         self.assertIn(self.spent(key), range(accepted, accepted + maybe + 1))
 
 
-class Restart(Rolling):
-    def test_clients_notice_no_more_of_a_rolling_restart_than_calls_to_be_made_again(self):
-        self.begin(TODAY)
-        writers = self.writers(budget(2, 4))
-        with Traffic(writers) as traffic:
-            for node in self.leader_last():
-                self.restart(node, TODAY, traffic)
-        self.note("rolling restart", traffic)
-        self.hold_to(writers)
-
-
 class FromRelease:
     """`release` is the older program."""
 
     release = None
+    election = DEFAULT_ELECTION
 
     def try_format_3(self, key, leader, refusal):
         """While some node runs the released program."""
@@ -193,13 +182,16 @@ class FromRelease:
         self.assertEqual(self.led_by(leader, lambda: {path: ask(path) for path in rules}), rules)
         self.assertEqual(self.asker.ask("GET", "/v1/webhooks", node=follower).json["items"], [])
 
-    def move_to_format_5(self):
+    def move_to_its_format(self):
         """Returns a key of a customer whose checks draw on an overdraft."""
-        upgrade = "POST", "/v1/ledger:upgrade", {"format": 5}, (200, 409)
+        upgrade = "POST", "/v1/ledger:upgrade", {"format": self.release.format}, (200, 409)
         # 409: a node that has just joined hasn't said yet which formats it reads.
-        eventually(lambda: self.asker.ask(*upgrade).status == 200, SECONDS, "the move to format 5")
-        self.wait_for_format(5)
+        eventually(lambda: self.asker.ask(*upgrade).status == 200, SECONDS, "the format's move")
+        self.wait_for_format(self.release.format)
         plan = {"slug": "pro", "quota": {"limit": LIMIT, "window": None, "overdraft": LIMIT // 100}}
+        if self.release.format >= 6:
+            calls = {"kind": "quota", "meter": "checks", "limit": 1, "window": "366d"}
+            plan["namedLimits"] = {"calls": calls | {"overage": "unlimited"}}
         self.asker.ask("POST", f"/v1/workspaces/{WORKSPACE}/plans", plan, (201,))
         self.asker.ask("PUT", CUSTOMER, {"plan": "pro"}, (200, 201))
         return self.key(owner="globex")
@@ -214,11 +206,18 @@ class FromRelease:
         self.assertGreater(spender.accepted, 0)
         eventually(lambda: billed() >= spender.accepted, SECONDS, "all of the customer's checks")
         self.assertLessEqual(billed(), spender.accepted + spender.maybe_spent())
+        if self.release.format >= 6:
+            self.cluster.wait_until_applied()
+            for node in self.cluster.nodes:
+                limits = self.asker.ask("GET", CUSTOMER, node=node).json["limits"]
+                checks = (LIMIT - limits["quota"]["remaining"]) // COST
+                calls = limits["namedLimits"]["calls"]
+                self.assertEqual((calls["used"], calls["overageUsed"]), (checks, checks - 1))
 
     def test_a_cluster_is_upgraded_node_by_node_with_either_program_as_the_leader(self):
         self.begin(self.release, voters=3, edges=1)
         first, second, last, edge = self.cluster.nodes
-        self.wait_for_format(2)
+        self.wait_for_format(self.release.first_format)
         quota = {"limit": LIMIT, "window": None}
         counted, leased = self.key(quota=quota), self.key(quota={**quota, "lease": True})
         widget = self.key()
@@ -227,7 +226,7 @@ class FromRelease:
         lease_spender = Spender(self.cluster, 1, leased.token)
         customers = []
         if self.release.format >= 5:
-            customers.append(Spender(self.cluster, 2, self.move_to_format_5().token))
+            customers.append(Spender(self.cluster, 2, self.move_to_its_format().token))
 
         with Traffic([*writers, spender, lease_spender, *customers]) as traffic:
 
@@ -271,7 +270,7 @@ class FromRelease:
     def test_a_node_of_either_program_joins_under_a_leader_of_the_other(self):
         self.begin(self.release, voters=1)
         if self.release.format >= 5:
-            self.move_to_format_5()
+            self.move_to_its_format()
         writer = self.writers(1)[0]
 
         def write():
@@ -286,102 +285,6 @@ class FromRelease:
         self.wait_until_whole()
         write()
         self.hold_to([writer])
-
-
-class Upgrade(Rolling):
-    def test_what_is_newer_is_written_once_the_last_node_reads_it(self):
-        self.begin(HELD_BACK)
-        key = self.key(quota={"limit": LIMIT, "window": None})
-        lease = {"quota": {"lease": True}}
-        writers = self.writers(2)
-        spenders = [Spender(self.cluster, number, key.token) for number in range(3)]
-        with Traffic([*writers, *spenders]) as traffic:
-            *others, last = self.leader_last()
-            for node in others:
-                self.restart(node, TODAY, traffic)
-            refused = self.led_by(others[0], lambda: self.change(key, lease, (409,)))
-            self.assertEqual(refused.json["rule"], "upgrade_unfinished")
-            self.assertEqual(self.status(others[0])["format"], 1)
-            self.assertEqual(self.leases(), [])
-            self.restart(last, TODAY, traffic)
-            self.wait_for_format(2)
-        self.note("rolling upgrade", traffic)
-        self.hold_to(writers)
-        self.assert_counted(key, spenders)
-
-        limit = self.spent(key) + LAST_UNITS
-        self.change(key, {"quota": {"lease": True, "limit": limit}})
-        self.spend_all(spenders, limit)
-        self.assertTrue(self.leases())
-        self.assertLessEqual(sum(spender.accepted for spender in spenders), limit)
-
-    def spend_all(self, spenders, limit):
-        """A denial is not the end: another node may still hold units, and give them back."""
-
-        def spend(index):
-            spenders[index].step()
-            while spenders[index].last == "valid" and spenders[index].accepted <= limit:
-                spenders[index].step()
-
-        def all_is_spent():
-            in_threads(len(spenders), spend)
-            return sum(one.accepted + one.maybe_spent() for one in spenders) >= limit
-
-        eventually(all_is_spent, SECONDS, "the last unit")
-
-
-class LeftBehind(Rolling):
-    """The ledger's format has risen, and somebody comes who can't read it."""
-
-    def begin_and_upgrade_but_for_one(self):
-        """That one has said that it reads the newer format, and is down when that is agreed on."""
-        self.begin(HELD_BACK)
-        away, other, last = self.leader_last()
-        for node in (away, other):
-            self.restart(node, TODAY)
-
-        def have_said_it():
-            return sum((node["format"] or 0) > 1 for node in self.status(other)["nodes"]) == 2
-
-        eventually(have_said_it, SECONDS, "the formats of two nodes in the ledger")
-        self.wait_for_format(1)
-        away.stop()
-        last.stop()
-        last.program = TODAY
-        last.start()
-        self.wait_for_format(2, [other, last])
-        return away, [other, last]
-
-    def ends(self, node, saying):
-        node.program = HELD_BACK
-        since = node.log_size()
-        self.assertEqual(node.spawn(node.address).wait(START_SECONDS), CONFIGURATION)
-        self.assertIn(saying, node.log_tail(since))
-
-    def test_a_node_that_can_not_read_the_ledger_ends_and_says_why(self):
-        node, up = self.begin_and_upgrade_but_for_one()
-        reason = "the ledger has format 2, but this node reads only up to 1"
-        self.ends(node, reason)  # which it hears from the others
-        eventually(
-            lambda: any("no_common_format" in other.log_path.read_text() for other in up),
-            SECONDS,
-            "a rejection in the log of another node",
-        )
-        node.program = TODAY
-        node.start()
-        self.wait_until_whole()
-        self.wait_for_format(2)
-        node.stop()
-        self.ends(node, reason)  # which its own ledger says
-
-        stranger = AgedNode(HELD_BACK)
-        self.addCleanup(stranger.close)
-        refusal = re.compile("refused to add .*node_too_old", re.S)
-        with self.assertRaisesRegex(HarnessError, refusal):
-            stranger.join(up[0], self.cluster.token)
-        stranger.program = TODAY
-        stranger.join(up[0], self.cluster.token)
-        eventually(lambda: self.cluster.has(3), SECONDS, "the newer node to vote")
 
 
 for release in RELEASES:

@@ -1,0 +1,298 @@
+"""The tests of a recording: its ledgers, backups, exports and archives open in today's program.
+
+A released program has written the ledger with every feature that its format allows. What it
+answered about that ledger is the standard: today's program may add members to an answer, and may
+change nothing.
+"""
+
+import collections
+import contextlib
+import json
+import math
+import pathlib
+import shutil
+import tempfile
+import time
+import unittest
+
+from harness.batches import ask_batch
+from harness.budget import SEED
+from harness.identity_provider import FakeProvider
+from harness.receiver import Receiver
+from retention.erased_data import files_with, finished
+
+from upgrade import recording
+from upgrade.history import History, Ledger, verdicts_of
+from upgrade.released import TODAY, add_case
+
+EVENTS_OF_FORMAT = {
+    4: {
+        *("KeyRehashed", "PlanSet", "IdentitySet", "TokenKeySet"),
+        *("ReviewOpened", "ReviewListed", "ReviewDecided", "ReviewClosed"),
+        *("EdgeGroupSet", "EdgeStarted", "EdgeStopped", "UsageReported", "FeedSealed"),
+    },
+    5: {"FormatRaised", "SettingsStated", "RequestAnswered", "StatementsPosted"},
+    6: {"QuotaRecounted"},
+}
+# These are their names in exported events.
+FIELDS_OF_FORMAT_6 = {
+    *("tokenFrom", "free", "statements", "meters", "namedLimits", "overageCaps", "limitName"),
+    *("restingDebt", "debtRefunded", "creditsSpent", "fromCredits", "overage", "usedAt"),
+    *("unitsEnvironment", "traded", "paid", "opening", "balances", "plans", "lines", "meterLines"),
+}
+
+
+def stated_members(value):
+    """The names of the members, at any depth, that are neither empty nor zero."""
+    if isinstance(value, dict):
+        yield from (name for name, member in value.items() if member)
+        value = list(value.values())
+    if isinstance(value, list):
+        for item in value:
+            yield from stated_members(item)
+
+
+def differences(old, new, place=""):
+    """Where `new` doesn't say what `old` says. It may have more members."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        for name, value in old.items():
+            if name in new:
+                yield from differences(value, new[name], f"{place}.{name}")
+            else:
+                yield f"{place}.{name} is missing"
+    elif place.endswith(".notErased"):  # a later program declares more
+        shared = min(len(old), len(new))
+        yield from differences(old[:shared], new[:shared], place + "[:]")
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for index, pair in enumerate(zip(old, new, strict=True)):
+            yield from differences(*pair, f"{place}[{index}]")
+    elif old != new or type(old) is not type(new):
+        yield f"{place}: {str(old)[:300]} became {str(new)[:300]}"
+
+
+def checks_of_accounts(reads):
+    """The sum of their keys' checks, by the path of each account's usage."""
+    usage, checks = "/usage?bucket=1d&since=-9d", collections.Counter()
+    for path, read in reads.items():
+        if path + usage in reads and (account := read["body"].get("account")):
+            checks[f"/v1/keys/{account}{usage}"] += reads[path + usage]["body"]["total"]
+    return {path: count for path, count in checks.items() if path in reads}
+
+
+class ReleasedLedger:
+    """`release` has written a ledger of `format`. Each test works on a copy."""
+
+    release = format = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.kept = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.receiver = cls.enterClassContext(Receiver())
+        cls.prepare_recording()
+        cls.notes = json.loads((cls.kept / "notes.json").read_text())
+        cls.answers, cls.ids, cls.key = (cls.notes[name] for name in ("answers", "ids", "key"))
+        cls.stopped = cls.kept / "stopped"
+        cls.ahead = math.ceil(cls.notes["time"] - time.time())
+
+    def ledger(self, copy_of=None, program=TODAY):
+        ledger = Ledger(program, self.ahead, self.notes["root_token"])
+        self.addCleanup(ledger.close)
+        ledger.arguments = list(self.arguments)
+        if copy_of:
+            shutil.copytree(copy_of, ledger.data)
+        return ledger
+
+    def assert_says_the_same(self, old, new):
+        found = list(differences(old, new))
+        if found:
+            self.fail(f"{len(found)} differences with seed {SEED}:\n" + "\n".join(found[:20]))
+
+    def assert_same_reads(self, released, todays):
+        """Releases before 0.4.0 wrongly left its keys' checks out of an account's usage."""
+        released = dict(released)
+        faulty = checks_of_accounts(released) if self.release.format < 5 else {}
+        for path, checks in faulty.items():
+            old, new = released.pop(path)["body"], todays[path]["body"]
+            self.assertEqual((new["cost"], new["total"]), (old["cost"], checks))
+        self.assert_says_the_same(released, todays)
+
+    def assert_reads(self, ledger, answers):
+        compare = self.assert_same_reads if ledger.program == TODAY else self.assert_says_the_same
+        compare(answers["reads"], {path: ledger.read(path) for path in answers["reads"]})
+        events = ledger.read("/v1/events?limit=1000")["body"]["items"]
+        self.assert_says_the_same(answers["events"], events[: len(answers["events"])])
+        if ledger.program == TODAY:
+            self.assert_ranks(ledger, answers)
+
+    def assert_ranks(self, ledger, answers):
+        """The usage index, which older releases lack, agrees with what that one counted."""
+        rows = ledger.read("/v1/workspaces/acme/usage?by=key&since=-9d&limit=1000")["body"]["items"]
+        ranked = {row["keyId"]: (row["allowed"] + row["denied"], row["cost"]) for row in rows}
+        self.assertIn(self.ids["plain"], ranked)
+        for key in ranked.keys() & set(self.ids.values()):
+            if old := answers["reads"].get(f"/v1/keys/{key}/usage?bucket=1d&since=-9d"):
+                self.assertEqual(ranked[key], (old["body"]["total"], old["body"]["cost"]))
+
+    def assert_answers(self, ledger, answers):
+        self.assert_reads(ledger, answers)
+        self.assert_says_the_same(answers["verdicts"], verdicts_of(ledger, answers["tokens"]))
+
+    def assert_verifies(self, ledger, checkpoint):
+        """All events and derived rows, and that the ledger has only grown since the checkpoint."""
+        ledger.run(
+            "audit", "verify", "--data", ledger.data, "--derived", "--checkpoint", checkpoint
+        )
+
+    def test_the_history_has_every_verdict(self):
+        expected = {
+            *("valid", "revoked", "suspended", "pending", "expired", "wrong_environment"),
+            *("ip_not_allowed", "wrong_resource", "insufficient_scope", "quota_exceeded"),
+        }
+        self.assertLessEqual(expected, {one["code"] for one in self.answers["verdicts"].values()})
+
+    def test_after_a_stop_it_gives_the_same_answers_and_takes_every_new_feature(self):
+        ledger = self.ledger(self.stopped)
+        self.assert_verifies(ledger, self.kept / "export" / "checkpoint")
+        self.assert_answers(ledger.start(), self.answers)
+        History(ledger, max(TESTS_OF_FORMAT), "later").write()
+        ledger.ask("POST", f"/v1/keys/{self.ids['plain']}:revoke", {})
+        ledger.restart()
+        self.assertEqual(ledger.verdict(self.answers["tokens"]["plain"], {})["code"], "revoked")
+        ledger.stop()
+        self.assert_verifies(ledger, self.stopped / "checkpoint")
+
+    def test_after_a_crash_it_gives_the_same_answers(self):
+        ledger = self.ledger(self.kept / "crashed")
+        self.assert_answers(ledger.start(), self.notes["before_crash"])
+        ledger.stop()
+        self.assert_verifies(ledger, self.kept / "crashed" / "checkpoint")
+
+    def test_tables_made_anew_from_its_events_give_the_same_answers(self):
+        ledger = self.ledger(self.stopped)
+        ledger.arguments.append("--rebuild")
+        self.assert_answers(ledger.start(), self.answers)
+
+    def test_after_the_move_to_format_6_it_gives_the_same_answers(self) -> None:
+        ledger = self.ledger(self.stopped).start()
+        self.assertEqual(ledger.ask("POST", "/v1/ledger:upgrade", {"format": 6})["format"], 6)
+        self.assert_reads(ledger, self.answers)
+        ledger.arguments.append("--rebuild")
+        ledger.restart()
+        self.assert_answers(ledger, self.answers)
+
+    def test_its_backup_is_restored(self):
+        ledger = self.ledger()
+        source = ("--from", self.kept / "backup", "--log-key", self.stopped / "log.key")
+        ledger.run("restore", *source, "--data", ledger.data)
+        self.assert_answers(ledger.start(), self.answers)
+        ledger.stop()
+        self.assert_verifies(ledger, self.kept / "backup" / "checkpoint")
+
+    def test_its_export_is_verified_and_extended(self):
+        ledger = self.ledger(self.stopped)
+        ledger.run("audit", "verify", "--file", self.kept / "export")
+        extended = ledger.directory / "extended"
+        recording.export(ledger, extended, "--archive", self.kept / "export")
+        ledger.run("audit", "verify", "--file", extended, "--key", self.key)
+        reports, old = ledger.directory / "reports", self.kept / "export"
+        keys = [f"--key={key}" for key in (old / "key").read_text().split()]
+        ledger.run("audit", "report", "all", "--to", reports, "--export", old, *keys)
+        ledger.run("audit", "verify-reports", reports, "--export", extended, "--key", self.key)
+
+    def test_its_receipt_is_verified(self):
+        self.ledger().run("audit", "verify", "--file", self.kept / "receipt", "--key", self.key)
+
+    def test_its_events_are_exported_as_before(self):
+        ledger = self.ledger(self.stopped)
+        events = recording.exported_events(ledger, "--data", ledger.data)
+        self.assert_says_the_same(self.notes["exported"], events)
+
+
+class ReleasedLedgerOfFormat3(ReleasedLedger):
+    """It also has a webhook, sessions, an erasure, and checks that are left only in an archive."""
+
+    def next_notice(self):
+        ledger = self.start_with_webhook()
+        key = self.ids["plain"]
+        ledger.ask("POST", f"/v1/keys/{key}:suspend", {})
+        return recording.notice_about(self.receiver, key)
+
+    def test_its_webhook_goes_on_with_the_same_secret(self):
+        self.assertTrue(self.next_notice().is_signed_with(self.notes["webhook"]["secret"]))
+
+    def test_a_person_is_erased_from_all_its_records_and_from_its_backup(self):
+        ledger = self.ledger(self.kept / "with-traces").start()
+        backup, erasures = self.kept / "backup-with-traces", ledger.directory / "erasures"
+        finished(ledger.root, ledger.ask("POST", "/v1/erasures", self.notes["erasure"])["seq"])
+        erasures.write_bytes(ledger.root.get("/v1/erasures?format=list").body)
+        restored = self.ledger()
+        source = ("--from", backup, "--log-key", ledger.data / "log.key", "--erasures", erasures)
+        restored.run("restore", *source, "--data", restored.data)
+        finished(restored.start().root, restored.ask("GET", "/v1/erasures")["items"][-1]["seq"])
+        for one in (ledger, restored):
+            one.stop()
+            self.assertEqual(files_with(one.data, self.notes["traces"]), [])
+            self.assert_verifies(one, self.stopped / "checkpoint")
+
+    def assert_sessions_go_on(self, ledger):
+        shown = recording.shown_to_sessions(ledger, self.notes)
+        self.assert_says_the_same(self.notes["shown_to_sessions"], shown)
+
+    def test_its_sessions_go_on(self):
+        self.assert_sessions_go_on(self.ledger(self.stopped).start())
+
+    def test_its_archive_has_the_checks_that_were_removed(self):
+        archived = self.notes["archived"]
+        self.assertNotIn(archived[0]["seq"], [event["seq"] for event in self.answers["events"]])
+        checks = recording.archived_checks(self.ledger(), self.kept / "export")
+        self.assert_says_the_same(archived, checks)
+
+
+class ReleasedLedgerOfFormat4(ReleasedLedgerOfFormat3):
+    """It also has a person, a workload, a derived token and a webhook with a replaced secret."""
+
+    def test_the_history_has_every_event_that_its_format_added(self):
+        written = {event["type"] for event in self.notes["exported"]}
+        for number, added in EVENTS_OF_FORMAT.items():
+            self.assertEqual(written & added, added if number <= self.format else set())
+        self.assertEqual(self.answers["verdicts"]["derived, question 0"]["code"], "valid")
+
+    def test_its_webhook_goes_on_with_the_same_secret(self):
+        notice = self.next_notice()
+        for secret in (self.notes["webhook"]["secret"], self.notes["replaced_secret"]):
+            self.assertTrue(notice.is_signed_with(secret))
+        self.assertEqual(notice.headers["x-team"], "billing")
+
+    def assert_sessions_go_on(self, ledger):
+        super().assert_sessions_go_on(ledger)
+        ledger.ask("GET", "/v1/workspaces/acme", token=self.notes["person_token"])
+        with contextlib.closing(FakeProvider()) as provider:
+            job = provider.exchange(ledger.root, self.notes["workload"], self.notes["job_token"])
+        self.assertEqual(job.status, 200, job)
+
+
+class ReleasedLedgerOfFormat6(ReleasedLedgerOfFormat4):
+    """It also has meters, statements that say how units were paid, and checks in one event."""
+
+    def test_the_history_has_every_field_that_its_format_added(self):
+        written = set(stated_members(self.notes["exported"] + self.notes["archived"]))
+        self.assertEqual(FIELDS_OF_FORMAT_6 - written, set())
+
+    def test_checks_that_shared_an_event_cost_nothing_when_they_are_repeated(self):
+        ledger, path = self.ledger(self.stopped).start(), f"/v1/keys/{self.ids['shared']}"
+        before = ledger.ask("GET", path)["quota"]["remaining"]
+        for answer in ask_batch(ledger.client(), self.notes["shared_checks"]):
+            self.assertEqual(answer.json["code"], "valid")
+        self.assertEqual(ledger.ask("GET", path)["quota"]["remaining"], before)
+
+
+TESTS_OF_FORMAT = {1: ReleasedLedger, 2: ReleasedLedger, 3: ReleasedLedgerOfFormat3}
+TESTS_OF_FORMAT |= {4: ReleasedLedgerOfFormat4, 5: ReleasedLedgerOfFormat4}
+TESTS_OF_FORMAT |= {6: ReleasedLedgerOfFormat6}
+
+
+def add_ledger_case(module, source, release, format):
+    """`source` is a class that provides the recording."""
+    bases = source, TESTS_OF_FORMAT[format], unittest.TestCase
+    name = f"{source.__name__}Format{format}Of_{release.commit}"
+    add_case(module, bases, name, release=release, format=format)
