@@ -8,14 +8,14 @@ import shutil
 import unittest
 
 from harness.cases import numbers
-from harness.cluster import QUICK_ELECTION, Cluster
+from harness.cluster import Cluster, quick_election
 from harness.identity_provider import AUDIENCE, SERVE_FLAGS
 from harness.kubernetes import SECONDS, Kubernetes
 from harness.program import BINARY, ROOT, HarnessError, eventually
 from harness.terminal import NOT_AUTHORISED, TerminalCase
 
 CHART = "tools/packaging/chart"
-RELEASED = ("ff156c8", "48c2894", "6b93a22")
+RELEASED = ("ff156c8", "48c2894", "6b93a22", "b31b9bd")
 WITH_EDGES = RELEASED[1:]
 SIX_EDGES = "--set edges.enabled=true,edges.verifierKey=example+01234567+AAAA,edges.replicas=6"
 AUTOSCALING = "--set edges.autoscaling.enabled=true"
@@ -194,7 +194,12 @@ class Controllers(unittest.TestCase):
         return shell(stand_ins + manuals_block("keyledger health")).split()
 
     def test_an_upgrade_beside_an_unready_node_warns_or_is_refused(self):
-        self.install(RELEASED[-1])
+        for first in RELEASED[2:]:  # the chart of 0.4.0 has no such warning itself
+            with self.subTest(first):
+                self.upgrade_beside_an_unready_node(first)
+
+    def upgrade_beside_an_unready_node(self, first):
+        self.install(first)
         self.set_ready(True, True, True)
         self.assertNotIn("WARNING", self.upgrade("--set requireReadyNodes=true"))
         self.assertEqual(self.terminating(), [])
@@ -208,7 +213,8 @@ class Controllers(unittest.TestCase):
             self.assertEqual(self.terminating(), deleted)
 
     def test_a_stale_node_stays_in_the_service_only_with_serve_stale(self):
-        cluster = self.enterContext(contextlib.closing(Cluster(arguments=QUICK_ELECTION)))
+        election = quick_election("it waits for the end of a node's lease")
+        cluster = self.enterContext(contextlib.closing(Cluster(arguments=election)))
         first, *others = nodes = cluster.nodes
         profile = json.loads((ROOT / "tools/profiles/hostreach.json").read_text())
         made = first.patient_root().post("/v1/workspaces", profile | {"onStale": "serve"})
