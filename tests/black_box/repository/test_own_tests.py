@@ -1,13 +1,20 @@
-"""tests/released/own_tests chooses files by subject, and accepts exactly the listed failures."""
+"""tests/released/own_tests chooses files by subject, and accepts exactly the listed failures.
+
+The checks of the libraries share its list mechanism.
+"""
 
 import argparse
 import pathlib
 import runpy
+import sys
 import unittest
 
 import run
 from harness.program import ROOT
 
+sys.path.append(str(ROOT / "tests/released"))  # for the module that the scripts share
+SHARED = runpy.run_path(str(ROOT / "tests/released/past_release.py"))
+LIBRARY_TESTS = runpy.run_path(str(ROOT / "tests/released/library_tests"))
 SCRIPT = runpy.run_path(str(ROOT / "tests/released/own_tests"))
 LISTED = {"test_keys.py::test_a"}
 FAILED = "FAIL: test_a (keys.test_keys.Keys.test_a) (part=1)\n"
@@ -44,8 +51,26 @@ class Differences(unittest.TestCase):
     def test_only_the_entries_of_files_that_run_are_demanded(self):
         listed, files = LISTED | {"test_usage.py::test_b"}, ["test_keys.py", "test_usage.py"]
         self.assertEqual(SCRIPT["differences_in"](listed, files[:1], files), LISTED)
-        with self.assertRaisesRegex(SystemExit, "no file test_usage.py"):
+        with self.assertRaisesRegex(SystemExit, "lacks: test_usage.py"):
             SCRIPT["differences_in"](listed, files[:1], files[:1])
+
+
+class Libraries(unittest.TestCase):
+    def test_exactly_the_listed_results_may_differ(self):
+        results = {"same": True, "corrected": False, "broken": False, "mended": True}
+        passed, problems = SHARED["judge"](results, {"corrected", "mended", "misspelled"})
+        self.assertEqual(passed, 2)
+        self.assertEqual([one.split()[0] for one in problems], ["broken", "mended", "misspelled"])
+
+    def test_the_list_is_well_formed(self):
+        SHARED["library_differences"](SHARED["commits_in"](ROOT)[-1], ".*")
+
+    def test_only_the_go_declaration_or_import_with_an_error_is_removed(self):
+        imports = 'import (\n\t"fmt"\n\t"io"\n)\n'
+        first, second = "func a() {\n\tgone()\n\n}\n", "func b() { fmt.Println() }\n"
+        source = f"package p\n{imports}{first}{second}"
+        remaining = LIBRARY_TESTS["without_declarations"](source, {4, 7})
+        self.assertEqual(remaining, f'package p\nimport (\n\t"fmt"\n)\n{second}')
 
 
 def files_of(*subjects):
