@@ -156,4 +156,7 @@ def run_tests(place: pathlib.Path, binary: str, arguments: list[str]) -> str:
             lines.append(line)
             # Indented, so that the summary of tools/test doesn't show expected failures.
             print(f"    {line}", end="", flush=True)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    if lines[-1:] == ["interrupted\n"]:
+        fail("the tests were interrupted")
     return "".join(lines)
