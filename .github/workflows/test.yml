@@ -66,7 +66,7 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-          fetch-depth: 0 # The upgrade tests build earlier releases.
+          fetch-depth: 0 # The libraries are compared with those of the last release.
       # A cache can't be changed, so each run saves its own, and begins with its step's newest.
       - id: cache
         uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3

@@ -13,7 +13,8 @@ make_preset() { configure "$1" && build "$1" "$2"; }
 
 fetch_tools() {
     tools/gateways/fetch && tools/python-tools lint && tools/python-tools browser &&
-        tools/conda-tools store && tools/python-tools mkdocs && tests/providers/install oidc-provider
+        tools/conda-tools store && tools/python-tools mkdocs && tests/providers/install oidc-provider &&
+        tools/python-tools client-python && tests/released/library_api --tools
 }
 
 # The tests would do this themselves, but within their step's time limit.

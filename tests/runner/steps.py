@@ -100,6 +100,13 @@ def full_steps(suite: str) -> list[Step]:
         "black-box", "every feature, from outside", "release", f"{suite} -x repository/", *downloads
     )
     repository = "black_box release repository/"
+    library_api = check("library-api", "the libraries' signatures", "tests/released/library_api")
+    library_tests = check(
+        "library-tests",
+        "the last release's programs on today's libraries",
+        "tests/released/library_tests",
+        "build-release",
+    )
     units = "unit_tests asan --label-exclude 'rules|simulation'"
     simulations = "unit_tests asan --label-regex simulation"
     first = [
@@ -110,6 +117,7 @@ def full_steps(suite: str) -> list[Step]:
         in_lane("side", check("rules", "includes, namespaces and line lengths", rules)),
         in_lane("side", of_patterns("tests/console/*.ts", console_units)),
         in_lane("side", of_patterns("tests/model/*", models)),
+        in_lane("side", of_patterns("tests/released/*", library_api)),
         check("lint", "formatting, linters and type checkers", "tools/lint"),
         of_patterns(
             "*.md docs/* tools/manual/*",
@@ -123,6 +131,7 @@ def full_steps(suite: str) -> list[Step]:
         *in_parts(4 if suite == "long" else 1, features),
         # These tests read every file. In another step, they would let any edit repeat that one.
         check("repository", "the manual, the layout and the scripts", repository, "build-release"),
+        of_patterns("tests/released/*", library_tests),
         of_files(
             "unit_test_files '|threaded' && echo 'tests/fuzz/*'",
             check("units-asan", "unit tests and short fuzz runs under ASan", units, "build-asan"),
