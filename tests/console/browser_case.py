@@ -122,6 +122,8 @@ def console_of(server):
 
 
 class BrowserCase(unittest.TestCase):
+    election = ()  # as in LedgerCase
+
     @classmethod
     def setUpClass(cls):
         cls.browser = browser()
@@ -129,7 +131,7 @@ class BrowserCase(unittest.TestCase):
 
     @classmethod
     def start(cls, *arguments):
-        cls.server = DevServer("hostreach", arguments)
+        cls.server = DevServer("hostreach", [*arguments, *cls.election])
         cls.addClassCleanup(cls.server.close)
         cls.server.start()
         cls.addClassCleanup(cls.server.stop)

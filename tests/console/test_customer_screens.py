@@ -10,6 +10,7 @@ import unittest
 from browser_case import expect
 from harness.budget import budget
 from harness.program import eventually
+from harness.recorded import wait_until_recorded
 from job_case import JobCase
 
 HOME = "/v1/workspaces/hostreach"
@@ -50,10 +51,6 @@ class CustomerCase(JobCase):
         body = {"token": token, "durable": True, **fields}
         return self.anonymous.post("/v1/verify", body).json["code"]
 
-    def wait_for_refusals(self, query, count):
-        path = f"{HOME}/usage:refusals?{query}"
-        eventually(lambda: sum(one["total"] for one in self.root.get(path).json["causes"]) == count)
-
 
 class Support(CustomerCase):
     def test_job_find_out_why_a_customer_gets_429(self):
@@ -64,7 +61,7 @@ class Support(CustomerCase):
         for one in [backend] * 19 + [token]:
             self.assertEqual(self.check(one, cost=5), "valid")
         self.assertEqual({self.check(token) for _ in range(35)}, {"quota_exceeded"})
-        self.wait_for_refusals(f"account={account}", 35)
+        wait_until_recorded(self.server)
         sentence = re.compile(
             r"35 denied since \d.*\. Globex has used 100 of 100; backend used 95\.\s+"
             rf"Resets {RESET.day} {RESET:%B}"
@@ -182,7 +179,7 @@ class Support(CustomerCase):
                 self.post(f"/v1/keys/{key['id']}:{then}", **body)
             self.assertTrue(any(self.check(token, **asked) != "valid" for _ in range(3)), sentence)
             sentences.append(f"{key['name']} {sentence}")
-        self.wait_for_refusals(f"account={account}", len(cases))
+        wait_until_recorded(self.server)
         reader = self.admin_key("reader", ("keys:read", "workspaces:read"))[1]
         page = self.signed_in(f"#/keys/{account}", token=reader)
         page.get_by_text("9 more causes").click()
@@ -195,7 +192,7 @@ class Support(CustomerCase):
     def test_an_owner_without_an_account_is_found_and_becomes_a_customer_on_the_new_plan(self):
         keys = [self.key(name=name, owner="initech", plan="free") for name in ("one", "two")]
         self.assertEqual(self.check(keys[0][1], cost=101), "quota_exceeded")
-        self.wait_for_refusals("owner=initech", 1)
+        wait_until_recorded(self.server)
         page = self.signed_in("#/keys?q=inite")
         dialog = page.get_by_role("dialog")
         page.get_by_role("region", name="Matching customers").get_by_role("link").click()

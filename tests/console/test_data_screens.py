@@ -3,6 +3,7 @@
 import secrets
 
 from browser_case import expect
+from harness.cluster import STEADY_ELECTION
 from harness.light_edge import LightEdge, make_group
 from harness.program import eventually
 from job_case import PHONE, JobCase
@@ -37,6 +38,8 @@ class Formats(JobCase):
 
 
 class FeedCopies(JobCase):
+    election = STEADY_ELECTION
+
     def test_an_erasure_names_the_group_whose_edges_have_stopped(self) -> None:
         self.key(owner="ada@example.com")
         edge = LightEdge(self.server, make_group(self.server, "us-east", ["hostreach"], ["owner"]))

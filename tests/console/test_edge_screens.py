@@ -3,10 +3,13 @@
 import unittest
 
 from browser_case import BrowserCase, expect
+from harness.cluster import STEADY_ELECTION
 from harness.light_edge import LightEdge, make_group
 
 
 class LightEdges(BrowserCase):
+    election = STEADY_ELECTION
+
     @classmethod
     def start(cls):
         super().start()

@@ -10,7 +10,8 @@ import unittest
 
 from browser_case import expect
 from harness.prefix_proxy import PrefixProxy
-from harness.program import PATIENCE, eventually, run_command
+from harness.program import PATIENCE, run_command
+from harness.recorded import wait_until_recorded
 from job_case import PHONE, TOO_WIDE, Job, JobCase, settle
 from test_customer_portal import PortalCase
 
@@ -220,8 +221,7 @@ class Customer(PortalJobCase):
         self.assertEqual(self.code(widget, origin="https://blog.example.com"), "valid")
         self.assertEqual(self.code(widget, origin=SHOP), "origin_not_allowed")
 
-        refused = f"{HOME}/keys?account={self.account}&refused=true"
-        eventually(lambda: self.root.get(refused).json["items"], 20, "the recorded refusal")
+        wait_until_recorded(self.server)
         page.reload()
         expect(page.get_by_text("Being denied: website not allowed")).to_be_visible()
         self.assert_accessible(page)

@@ -4,6 +4,7 @@ import re
 
 from browser_case import expect
 from harness.program import eventually
+from harness.recorded import wait_until_recorded
 from test_customer_screens import HOME, CustomerCase, clicking
 
 CHECKS = re.compile(r"/checks\?")
@@ -52,7 +53,7 @@ class RecentChecks(CustomerCase):
         key, token = self.key(name="Mailer", owner="capped")
         self.assertEqual(self.check(token, meters={"emails": 15}), "valid")
         self.assertEqual(self.check(token, meters={"emails": 1}), "quota_exceeded")
-        self.wait_for_refusals(f"key={key['id']}", 1)
+        wait_until_recorded(self.server)
         page = self.signed_in(f"#/keys/{key['id']}")
         page.get_by_role("button", name="Why?").click()
         dialog = page.get_by_role("dialog")
@@ -109,7 +110,7 @@ class RecentChecks(CustomerCase):
     def test_the_explanation_knows_about_a_full_rate_limit(self):
         key, token = self.key(rateLimit={"limit": 1, "window": "1d"})
         eventually(lambda: self.check(token) == "rate_limited")
-        self.wait_for_refusals(f"key={key['id']}", 1)
+        wait_until_recorded(self.server)
         page = self.signed_in(f"#/keys/{key['id']}")
         clicking("Why?")(page)
         page.get_by_text("Try a check against the rules").click()

@@ -50,7 +50,7 @@ class Reads(MovedClockCase):
         ):  # fmt: skip
             with self.subTest(path):
                 self.expect(client.get(path))
-                eventually(lambda: self.reads(key, **data), 5, f"{data} of {self.reads(key)}")
+                self.wait_until_recorded()
                 (event,) = self.reads(key, **data)
                 self.assertEqual(event["stream"], "audit")
                 self.assertEqual(event["actor"]["id"], key.id)
@@ -66,7 +66,7 @@ class Reads(MovedClockCase):
             self.expect(client.get(path))
         self.problem(client.get("/v1/events?type=Nonsense"), 400)
         self.expect(client.get("/v1/events?limit=1"))
-        eventually(lambda: self.reads(key), 5)
+        self.wait_until_recorded()
         self.assertEqual([read["data"]["filter"] for read in self.reads(key)], [None])
 
     def test_who_polls_is_stated_once_at_first_and_the_rest_at_the_end(self):
@@ -77,7 +77,7 @@ class Reads(MovedClockCase):
             items = self.expect(page)["items"]
             position = items[-1]["seq"] + 1 if items else position
             if poll == 0:
-                eventually(lambda: self.reads(key), 5)
+                self.wait_until_recorded()
         self.assertEqual([read["data"]["count"] for read in self.reads(key)], [1])
         self.restart()
         counts = [read["data"]["count"] for read in self.reads(key)]

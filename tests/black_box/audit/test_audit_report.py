@@ -114,7 +114,7 @@ class KeyReports(ReportCase):
         self.expect(self.root.post(f"/v1/workspaces/{home}/keys:import", {"items": items}), 201)
         key = self.key(home, owner="ada", scopes=["a:b"], expiresAt=rfc3339(time.time() + 3600))
         self.verify(key.token)
-        eventually(lambda: self.outcomes(key)["valid"])
+        self.wait_until_recorded()
         rotated = self.expect(self.root.post(f"/v1/keys/{key.id}:rotate", {"grace": "1h"}))["key"]
         found = self.by_id("inventory", "--workspace", home)
         self.assertEqual(len(found), 1051)
@@ -137,12 +137,12 @@ class KeyReports(ReportCase):
         for key in (idle, used):
             self.verify(key.token)
         self.act(revoked.id, "revoke")
-        eventually(lambda: all(self.outcomes(key)["valid"] for key in (idle, used)))
+        self.wait_until_recorded()
         cutoff = rfc3339(time.time())
         wait_past(seconds_of(cutoff) + 0.01)
         self.verify(used.token)
         late = self.key(home)
-        eventually(lambda: self.outcomes(used)["valid"] == 2)
+        self.wait_until_recorded()
         found = self.by_id("dormant", "--workspace", home, "--unused-since", cutoff)
         self.assertEqual(set(found), {idle.id, asleep["id"]})
         self.assertEqual(found[idle.id]["idleSince"], self.document(idle.id)["lastUsedAt"])
@@ -199,7 +199,7 @@ class EventReports(ReportCase):
         author = self.admin(["keys:write"])
         key = self.key(home, owner="ada", scopes=[])
         self.verify(key.token)
-        eventually(lambda: self.outcomes(key)["valid"])
+        self.wait_until_recorded()
         used_at = self.document(key.id)["lastUsedAt"]
         client = self.server.client(author.token)
         revoked = self.expect(client.post(f"/v1/keys/{key.id}:revoke", {"reason": "leaked, \"x\""}))
@@ -207,7 +207,7 @@ class EventReports(ReportCase):
             self.assertEqual(self.code(key.token), "revoked")
         quiet = self.key(home)
         self.act(quiet.id, "revoke")
-        eventually(lambda: self.outcomes(key)["revoked"] == 3)
+        self.wait_until_recorded()
         items = self.items("revocations", "--workspace", home)
         self.assertEqual([item["keyId"] for item in items], [key.id, quiet.id])
         item = items[0]

@@ -20,7 +20,7 @@ class Proofs(ReportCase):
         home = self.workspace()
         key = self.key(home, owner="ada")
         self.verify(key.token)
-        eventually(lambda: self.outcomes(key)["valid"])
+        self.wait_until_recorded()
         self.act(key.id, "revoke", {"reason": "over"})
         vkey = self.anonymous.get("/v1/ledger/key").body.decode().strip()
         newest = self.history(key.id)[-1]["seq"]

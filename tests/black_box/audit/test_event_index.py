@@ -8,7 +8,7 @@ from harness.moved_clock import DAY
 from harness.program import run_program
 from retention.erased_data import PATH, finished
 
-from audit.plain_scan import all_items, streamed, wait_for_index
+from audit.plain_scan import all_items, streamed
 from audit.random_ledger import RandomLedger
 
 
@@ -30,7 +30,7 @@ class EventIndex(RandomLedger, LedgerCase):
             scan.compare(streamed(self.root, **query), query)
         self.open_session()
         self.change_keys(10)
-        wait_for_index(self.root)
+        self.wait_until_recorded()
         self.compare_past_lists()
         return self.compare_events()
 
@@ -106,7 +106,7 @@ class EventIndex(RandomLedger, LedgerCase):
             self.pad(8300)
         key = self.keys[0]
         self.expect(self.root.post(f"/v1/keys/{key.id}:revoke", {}, **self.callers[0]))
-        wait_for_index(self.root)
+        self.wait_until_recorded()
         for query in (
             "type=KeyRevoked",
             f"actor={self.admins[0].id}",

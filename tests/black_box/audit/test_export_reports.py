@@ -8,7 +8,7 @@ import shutil
 from harness.budget import budget
 from harness.cases import numbers
 from harness.demo import DemoServer
-from harness.program import eventually, run_program
+from harness.program import run_program
 from retention.pruned_case import PrunedCase
 
 from audit.auditor import INTEGRITY, contents
@@ -297,8 +297,7 @@ class Folders(ExportCase):
         scopes = ["keys:read", "events:read"]
         bound = self.admin(scopes, resource={"kind": "workspace", "id": self.home})
         self.expect(self.server.client(bound.token).get("/v1/workspaces"), 403)
-        record = f"/v1/events?refused=true&actor={bound.id}"
-        eventually(lambda: self.expect(self.root.get(record))["items"])
+        self.wait_until_recorded()
         narrow = self.save("all", "-o", "ndjson", token=bound.token)
         refused = self.save("requests", "--refused")
         source = self.source()

@@ -133,7 +133,7 @@ class SumsCase(StatementCase):
         eventually(lambda: aged.summary_day(self.root), 20, "a summary")
         self.clock.move(2 * HOUR)
         eventually(lambda: aged.is_removed(self.root, seq), 20, "the removal")
-        self.wait_for_books()
+        self.wait_until_recorded()
 
     def new_path(self) -> pathlib.Path:
         return pathlib.Path(tempfile.mkdtemp(dir=self.server.directory)) / "export"

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 from cluster.test_clock_jumps import ClusterWithClocks
 from harness.cases import MovedClockCase
-from harness.cluster import QUICK_ELECTION, settled
+from harness.cluster import quick_election, settled
 from harness.cluster_cases import ClusterCase
 from harness.identity_provider import SERVE_FLAGS, FakeProvider, session_of
 from harness.moved_clock import HOUR
@@ -272,7 +272,8 @@ class AfterRetention(SetBackCase):
 class OnEveryNode(ClusterCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = ClusterWithClocks(arguments=QUICK_ELECTION)
+        flags = quick_election("it waits for the election after all nodes have restarted")
+        cls.cluster = ClusterWithClocks(arguments=flags)
         cls.addClassCleanup(cls.cluster.close)
 
     def revoke_at_once(self, node, home):

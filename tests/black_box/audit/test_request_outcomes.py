@@ -214,8 +214,8 @@ class Callers(PeopleCase):
         recorded(self.root, address="127.0.9.9")
         self.expect(client.get("/v1/people"))
         self.act(key.id, "revoke")
-        erasure = self.root.post("/v1/erasures", {"owner": self.email}).json
-        eventually(lambda: self.root.get(f"/v1/erasures/{erasure['seq']}").json["finished"])
+        self.assertIn("seq", self.root.post("/v1/erasures", {"owner": self.email}).json)
+        self.wait_until_recorded()
         self.restart()
         found = records(self.root, f"actor={key.id}", "RequestAnswered,HistoryRead")
         self.assertEqual([one["address"] for one in found], [None] * 4)

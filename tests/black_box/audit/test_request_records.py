@@ -24,7 +24,8 @@ class Records(SiemCase):
         """Makes a request that is refused, and returns its record."""
         answer = self.server.client(token, source=source).get("/v1/webhooks")
         self.assertIn(answer.status, (401, 403))
-        return eventually(lambda: self.events(f"refused=true&address={source}"))[0]
+        self.wait_until_recorded()
+        return self.events(f"refused=true&address={source}")[0]
 
     def report(self, *arguments):
         return self.one("audit", "report", *arguments, "-o", "json")
@@ -59,7 +60,7 @@ class Records(SiemCase):
             self.act(key.id, "revoke")
         for token in (made_up_token(), customer.token, admin.token):
             self.problem(self.server.client(token, source="127.0.9.1").get("/v1/me"), 401)
-        eventually(lambda: self.events(f"refused=true&actor={admin.id}"))
+        self.wait_until_recorded()
         (event,) = self.events("refused=true&address=127.0.9.1")
         self.assertEqual((event["actor"]["id"], event["data"]["cause"]), (admin.id, "revoked"))
 
@@ -77,7 +78,8 @@ class Records(SiemCase):
         self.expect(
             self.server.client(group["token"], source="127.0.6.1").get("/v1/edge/feed"), 401
         )
-        (event,) = eventually(lambda: self.events("address=127.0.6.1"))
+        self.wait_until_recorded()
+        (event,) = self.events("address=127.0.6.1")
         self.assertEqual(event["data"]["credential"], "unknown")
 
     def test_a_siem_gets_refusals_as_warnings(self):
@@ -112,7 +114,8 @@ class Records(SiemCase):
         newer = key._replace(token=self.act(key.id, "rotate", {"grace": "1h"})["token"])
         for number, token in enumerate((key.token, newer.token, derive(self.anonymous, newer))):
             self.assertEqual(self.code(token, ip=f"192.0.2.{number}"), "valid")
-        (document,) = eventually(lambda: self.events("address=192.0.2.2&format=ocsf"))
+        self.wait_until_recorded()
+        (document,) = self.events("address=192.0.2.2&format=ocsf")
         self.assertEqual(document["src_endpoint"], {"ip": "192.0.2.2"})
         self.assertEqual([one["data"]["derived"] for one in document["resources"]], [True])
         report = self.cli("audit", "report", "key", key.id, "-o", "csv").stdout
@@ -126,7 +129,7 @@ class Records(SiemCase):
             self.refuse(admin.token, "127.0.4.1")
         key = self.key(self.home, owner="ada")
         ask_for_token(self.server.client(source="127.0.4.2"), key, client_id=other.id)
-        eventually(lambda: self.events("address=127.0.4.2&refused=true"))
+        self.wait_until_recorded()
         self.refuse(made_up_token(), "127.0.4.3")
         erasure = {"owner": "ada", "keys": "revoke", "mentions": ["127.0.4.3"]}
         answer = self.root.post("/v1/erasures", erasure)
@@ -201,7 +204,7 @@ class Missing(MovedClockCase, TerminalCase):
         self.assertIn("of this period are unknown", self.report()["report"]["remark"])
         self.expect(self.root.post("/v1/ledger:upgrade", {"format": 5}))
         self.problem(self.server.client(made_up_token()).get("/v1/webhooks"), 401)
-        eventually(lambda: self.report()["items"])
+        self.wait_until_recorded()
         head = self.report()["report"]
         self.assertIn(f"before {head['recordedSince']} are unknown", head["remark"])
         self.assertNotIn("remark", self.report(f"&since={head['recordedSince']}")["report"])

@@ -8,7 +8,7 @@ import threading
 import time
 
 from harness.cases import seconds_of
-from harness.cluster import QUICK_ELECTION
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.forwarding import (
     GAP,
@@ -122,7 +122,7 @@ class Contents(SiemCase, BackupCase):
             resource=resource,
         )
         self.verify(key.token, ip="198.51.100.9", resource=resource, durable=True)
-        eventually(lambda: self.usage(key.id), 10, "the record of the denied check")
+        self.wait_until_recorded()
         patch = {"owner": "bob.owner", "allowedIps": ["192.0.2.8"]}
         self.expect(self.root.patch(f"/v1/keys/{key.id}", patch))
         self.act(key.id, "revoke", {"reason": "ann.reason"})
@@ -404,7 +404,7 @@ class Delivery(SiemCase):
 
 
 class InACluster(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits for the election after a leader is killed")
 
     def test_forwarding_outlives_the_leader_and_continues_on_another_node(self):
         leader = self.cluster.wait_for_leader()

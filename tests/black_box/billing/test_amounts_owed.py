@@ -4,6 +4,7 @@ import datetime
 from typing import Any
 
 from harness.cases import rfc3339, wait_past
+from harness.light_edge import short_leases
 from harness.moved_clock import DAY, HOUR
 from harness.program import eventually
 from limits.test_overdraft_charges import ReportSteps
@@ -64,7 +65,7 @@ class OwedCase(StatementCase):
         self.server.stop()
         self.start("--rebuild")
         self.server.arguments.remove("--rebuild")
-        self.wait_for_books()
+        self.wait_until_recorded()
         self.assertEqual(self.of("ada"), before)
 
 
@@ -143,7 +144,7 @@ class Credits(OwedCase):
         days = self.expect(self.root.get(path))["items"]
         self.assertEqual([day["cost"] for day in days if day["cost"]], [10, 2])
         self.server.stop()
-        self.addCleanup(self.wait_for_books)
+        self.addCleanup(self.wait_until_recorded)
         self.addCleanup(self.start)
         aged.verify(self.server.data)
         sums = {"units": 15, "refunded": 3, "refundedLate": 0, "fromPlan": 12}
@@ -215,25 +216,6 @@ class Plans(OwedCase):
             [january["from"], small["from"], "01-31", january["until"]],
         )
 
-    def test_a_trials_units_stay_the_trials_after_the_statement_is_final(self) -> None:
-        self.plan("trial", limit=100)
-        self.plan("paid")
-        self.put("ada", plan="trial", expiresAt="14d")
-        reports = Reports(self)
-        late = reports.row(self.key(self.slug, owner="ada", environment="test"), 4)
-        self.use(90)
-        self.put("ada", plan="paid", expiresAt=None)
-        self.use(7)
-        self.clock.move_past(self.day(2, 1) + DUE)
-        january = self.settled()[0]
-        self.assertEqual(pick(january["plans"], "plan", "cost"), [("trial", 90), ("paid", 7)])
-        self.do("ada", "refund", cost=10)
-        reports.report(late)
-        self.assertEqual(
-            pick(self.settled()[1]["lines"], "plan", "environment", "adjustment", "cost"),
-            [("paid", "live", True, -7), ("trial", "live", True, -3), ("trial", "test", True, 4)],
-        )
-
     def test_the_status_is_that_at_the_end_of_each_period(self) -> None:
         expected = {
             "idle": ["active", "active"],
@@ -270,6 +252,29 @@ class Plans(OwedCase):
         self.assertEqual(
             pick(self.settled()[1:], "from", "until", "cost", "adjustments"),
             [(*period.values(), 300, 0)],
+        )
+
+
+class LateReports(OwedCase):
+    election = short_leases("changes wait out the lease of the edge that was killed")
+
+    def test_a_trials_units_stay_the_trials_after_the_statement_is_final(self) -> None:
+        self.plan("trial", limit=100)
+        self.plan("paid")
+        self.put("ada", plan="trial", expiresAt="14d")
+        reports = Reports(self)
+        late = reports.row(self.key(self.slug, owner="ada", environment="test"), 4)
+        self.use(90)
+        self.put("ada", plan="paid", expiresAt=None)
+        self.use(7)
+        self.clock.move_past(self.day(2, 1) + DUE)
+        january = self.settled()[0]
+        self.assertEqual(pick(january["plans"], "plan", "cost"), [("trial", 90), ("paid", 7)])
+        self.do("ada", "refund", cost=10)
+        reports.report(late)
+        self.assertEqual(
+            pick(self.settled()[1]["lines"], "plan", "environment", "adjustment", "cost"),
+            [("paid", "live", True, -7), ("trial", "live", True, -3), ("trial", "test", True, 4)],
         )
 
 

@@ -6,7 +6,7 @@ from typing import Any
 from checks.test_check_receipts import REFUND, WITH_RECEIPT, check, refund
 from edges.test_overdrafts import STALE_FOR
 from harness.cases import wait_past
-from harness.light_edge import SHORT_LEASES, EdgeCase, LightEdge
+from harness.light_edge import EdgeCase, LightEdge, short_leases
 from harness.program import eventually
 from retention import aged_ledger as aged
 
@@ -93,13 +93,11 @@ class LaterPlans(RefundCase):
         self.server.stop()
         aged.verify(self.server.data)
         self.start()
-        self.wait_for_books()
+        self.wait_until_recorded()
         self.assertEqual(self.of("ada")[-1]["meterLines"], lines)
 
 
-class AtAnEdge(RefundCase, EdgeCase):
-    election = SHORT_LEASES
-
+class EdgeRefundCase(RefundCase, EdgeCase):
     def start_edge(self, report_interval: str) -> Any:
         """Returns a client of the edge."""
         self.line = self.link()
@@ -114,8 +112,11 @@ class AtAnEdge(RefundCase, EdgeCase):
         self.line.mend()
         self.edges[-1].wait_until_ready()
         self.edges[-1].stop()
-        eventually(lambda: self.usage(key.id)["valid"] == checks, 20)
+        self.wait_until_recorded()
+        self.assertEqual(self.usage(key.id)["valid"], checks)
 
+
+class AtAnEdge(EdgeRefundCase):
     def test_long_after_the_change_a_refund_of_the_key_waits_for_the_edge(self) -> None:
         key = self.upgraded("ada", "open")
         self.clock.move(60)
@@ -124,6 +125,10 @@ class AtAnEdge(RefundCase, EdgeCase):
             check(edge, key, {}, cost=5)
             self.act(key.id, "refund", {"cost": 5})
             self.assertEqual(self.billed("ada"), {"trial": 20})
+
+
+class AtACutOffEdge(EdgeRefundCase):
+    election = short_leases("a change of plan waits out the lease of a cut-off edge")
 
     def test_a_receipt_finds_a_check_that_the_new_quota_never_counted(self) -> None:
         self.plan("exact")

@@ -6,7 +6,7 @@ import pathlib
 import sys
 
 from harness.cases import MovedClockCase, seconds_of
-from harness.light_edge import LightEdge, make_group, url_of
+from harness.light_edge import LightEdge, make_group, short_leases, url_of
 from harness.moved_clock import DAY, HOUR
 from harness.program import eventually, run_program
 
@@ -34,6 +34,8 @@ def split(sums):
 
 
 class PriceLists(MovedClockCase):
+    election = short_leases("the edge learns each move of the clock when it renews its lease")
+
     def open_shop(self, price_list, workspace, scopes=()):
         """Begins on the next first of December, so that both months have 31 days."""
         year = datetime.datetime.fromtimestamp(self.clock.now(), datetime.UTC).year
@@ -50,6 +52,7 @@ class PriceLists(MovedClockCase):
         group = make_group(self.server, workspace, [workspace, self.timer.document["workspace"]])
         edge = LightEdge(self.server, group, environment=self.clock.environment)
         self.addCleanup(edge.close)
+        self.edges = [edge]
         self.app = Keyledger(url_of(edge.start()), timeout=30)
         self.seller = Keyledger(url_of(self.server), self.server.root_token, timeout=30)
         self.addCleanup(self.app.close)
@@ -96,10 +99,8 @@ class PriceLists(MovedClockCase):
         return self.seller.customer_statements(self.home, OWNER)["items"]
 
     def wait_for_reports(self):
-        def are_billed():
-            return sum(one["allowed"] for one in self.statements()) == self.allowed
-
-        eventually(are_billed, 20, "the edge's reports")
+        self.wait_until_recorded()
+        self.assertEqual(sum(one["allowed"] for one in self.statements()), self.allowed)
 
     def wait_until_edge_shows(self, **figures):
         """With an overdraft, the edge and the leader take a moment to hear of each other."""

@@ -4,6 +4,7 @@ import shutil
 import tempfile
 
 from harness.cases import seconds_of
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.disks import leave_free, small_disk
 from harness.light_edge import LightEdge, make_group
@@ -101,7 +102,8 @@ class EveryNode(ClusterCase):
     @classmethod
     def setUpClass(cls):
         directory = cls.enterClassContext(tempfile.TemporaryDirectory())
-        cls.cluster = ZonedCluster(Zones(directory, MovedClock(directory, QUIET_MOMENT)))
+        flags = quick_election("it waits for the election after all nodes have restarted")
+        cls.cluster = ZonedCluster(Zones(directory, MovedClock(directory, QUIET_MOMENT)), flags)
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.wait_for_format(4)
 

@@ -9,6 +9,7 @@ import urllib.parse
 from edges import reports
 from harness.budget import LONG, SEED, budget
 from harness.cases import MovedClockCase, rfc3339
+from harness.light_edge import short_leases
 from harness.moved_clock import DAY, HOUR
 from harness.program import PATIENCE, ROOT, eventually, run_command, run_program
 from harness.restorable import assert_restorable
@@ -50,11 +51,6 @@ class StatementCase(MovedClockCase):
         self.server.arguments += arguments
         self.server.start()
         self.connect()
-
-    def wait_for_books(self):
-        """A node responds 503 while it adds up usage after a start."""
-        path = f"{self.home}/statements"
-        eventually(lambda: self.root.get(path).status != 503, 20, "statements after a start")
 
 
 class Requests(StatementCase):
@@ -170,7 +166,7 @@ class Periods(StatementCase):
         self.server.stop()
         self.clock.move(8 * 365 * DAY)  # more weeks than fit into one event, or one piece
         self.start()
-        self.wait_for_books()
+        self.wait_until_recorded()
         eventually(lambda: all(one["final"] for one in self.listed()["items"]), 60, "all postings")
 
         ada, bo, cy = (self.of(owner) for owner in ("ada", "bo", "cy"))
@@ -204,6 +200,8 @@ class Periods(StatementCase):
 
 
 class Lasting(StatementCase, reports.StandInCase):
+    election = short_leases("a change waits out the lease of the edge that was killed")
+
     def test_late_units_gaps_retention_an_erasure_a_crash_and_a_rebuild(self):
         rows = []
         for owner in ("ada", "bo"):
@@ -232,7 +230,7 @@ class Lasting(StatementCase, reports.StandInCase):
         eventually(lambda: aged.is_removed(self.root, old), 30, "the removal")
         self.do("ada", "charge", cost=100)
         self.crash()
-        self.wait_for_books()
+        self.wait_until_recorded()
         ada, bo = self.of("ada"), self.of("bo")
         self.assertEqual([ada[0], bo[0]], first)
         self.assertEqual(
@@ -253,7 +251,7 @@ class Lasting(StatementCase, reports.StandInCase):
         if LONG:
             assert_restorable(self, self.server.data, self.server.environment)
         self.start("--rebuild")
-        self.wait_for_books()
+        self.wait_until_recorded()
         self.assertEqual(self.of("ada"), ada)
         current = self.listed("period=current")["items"]
         self.assertEqual([one["cost"] for one in current], [111, *crowd])

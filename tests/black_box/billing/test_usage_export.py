@@ -98,8 +98,7 @@ class Model(BillingCase):
             refund = self.act(key, "refund", {"cost": self.random.choice([20, 60])})
             note(key, cost=50 - refund["refunded"])
         self.days.append(self.today())
-        checks = 24 * len(self.days)
-        aged.wait_for_checks(self.root, checks)
+        self.wait_until_recorded()
 
     def expected(self, by, first, last):
         sums = collections.defaultdict(collections.Counter)
@@ -202,7 +201,8 @@ class Questions(BillingCase, TerminalCase):
         self.key(self.slug, name="unused")
         self.verify(a.token)
         self.verify(c.token, environment="live")
-        eventually(lambda: numbers(self.rank("by=key")) == [4, 1, 16])
+        self.wait_until_recorded()
+        self.assertEqual(numbers(self.rank("by=key")), [4, 1, 16])
         foreign = self.key(self.workspace()).id
         for query, names in {
             "order=-allowed": "abc",

@@ -9,6 +9,7 @@ import zoneinfo
 from edges import reports
 from harness.budget import SEED
 from harness.cases import seconds_of
+from harness.light_edge import short_leases
 from harness.moved_clock import DAY, HOUR
 from harness.program import eventually
 from harness.terminal import TerminalCase
@@ -51,7 +52,8 @@ class Periods(PeriodCase, TerminalCase):
         self.verify(key.token, cost=700)
         self.move(key, owner="bo", account=second)
         self.verify(key.token, cost=5)
-        eventually(lambda: self.rank("by=key")["cost"] == 705)
+        self.wait_until_recorded()
+        self.assertEqual(self.rank("by=key")["cost"], 705)
         self.assertEqual(self.costs("account"), {first: 700, second: 5})
         self.assertEqual(self.costs("owner"), {"ada": 700, "bo": 5})
         self.assertEqual(self.rank(f"by=key&account={first}")["cost"], 700)
@@ -126,7 +128,8 @@ class Periods(PeriodCase, TerminalCase):
         moved, kept = self.used_key(700, owner="ada"), self.used_key(400, owner="ada")
         self.move(moved, owner="bo")
         self.verify(moved.token, cost=5)
-        eventually(lambda: self.rank("by=key")["cost"] == 1105)
+        self.wait_until_recorded()
+        self.assertEqual(self.rank("by=key")["cost"], 1105)
         self.assertEqual(self.rank("bucket=1d")["cost"], 1105)
         for action, cost in (("charge", 50), ("refund", 20)):
             self.expect(self.root.post(f"{self.home}/customers/ada:{action}", {"cost": cost}))
@@ -146,6 +149,8 @@ class Periods(PeriodCase, TerminalCase):
 
 
 class Retained(PeriodCase, reports.StandInCase):
+    election = short_leases("a change waits out the lease of the edge that was killed")
+
     def test_late_reports_keep_their_owner_and_removed_days_round_down(self):
         self.move(self.customer, owner="ada")
         reporter = self.stand_in()

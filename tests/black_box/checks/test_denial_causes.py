@@ -6,6 +6,7 @@ from typing import Any
 from harness.batches import ask_batch
 from harness.cases import Key, made_up_token
 from harness.client import Client
+from harness.cluster import STEADY_ELECTION
 from harness.derived import DERIVING, derive
 from harness.light_edge import LightEdge, make_group
 from harness.moved_clock import HOUR
@@ -18,6 +19,8 @@ SAME_ID = {"X-Request-Id": "one"}
 
 
 class CauseCase(LimitCase):
+    election = STEADY_ELECTION
+
     def setUp(self) -> None:
         self.home = self.workspace(meters={"emails": {"scopes": ["mail:send"]}}, **DERIVING)
         self.path = f"/v1/workspaces/{self.home}"

@@ -74,7 +74,7 @@ class DurableDenials(EdgeCase):
         with link.stalled():
             self.assertEqual(check(edge, key.token)[0], "revoked")
             self.assertEqual(self.usage(key.id), {})
-        self.used(key.id, {"revoked": 1}, 30)
+        self.used(key.id, {"revoked": 1})
         edge.stop()
 
 

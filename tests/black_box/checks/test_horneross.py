@@ -8,7 +8,7 @@ import itertools
 
 from harness.cases import MovedClockCase, made_up_token, random_part, usage_counts
 from harness.moved_clock import DAY
-from harness.program import ROOT, eventually
+from harness.program import ROOT
 
 from checks.contract_portal import EXTRAS, SITE, sign_up
 
@@ -186,7 +186,7 @@ class Horneross(HorneroCase):
         for other in ("agent_124", "agent_125"):
             self.ask(f"conversations:write/agent/{other}", key.token)
         self.used(key.id, {"valid": 3, "wrong_resource": 2})
-        eventually(lambda: self.document(key.id)["lastUsedAt"], what="a last use")
+        self.assertTrue(self.document(key.id)["lastUsedAt"])
         uses = self.root.get("/v1/events?type=KeysUsed&limit=1000").json["items"]
         rows = [row for event in uses for row in event["data"]["rows"] if row["keyId"] == key.id]
         tried = [row for row in rows if row["outcome"] == "wrong_resource"]

@@ -8,7 +8,7 @@ from apply.apply_case import UNCHANGED, ApplyCase
 from audit.auditor import run_script
 from harness.client import Answer, Client
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import SHORT_LEASES, EdgeCase
+from harness.light_edge import EdgeCase
 from harness.program import eventually
 from harness.terminal import USAGE, TerminalCase
 
@@ -202,8 +202,6 @@ class Follower(ClusterCase):
 
 
 class LightEdge(EdgeCase, TerminalCase):
-    election = SHORT_LEASES
-
     def test_it_follows_the_list_and_keeps_a_removal_that_a_restore_lost(self) -> None:
         home = self.workspace(tokenFrom=PLACES)
         path, token = f"/v1/workspaces/{home}", self.key(home).token

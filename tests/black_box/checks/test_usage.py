@@ -121,8 +121,7 @@ class Usage(LedgerCase):
     def test_a_use_outlives_a_crash_that_comes_later_than_the_flush(self):
         key = self.key(self.home)
         self.assertEqual(self.code(key.token), "valid")
-        flushes = "/v1/events?type=KeysUsed&limit=1000"
-        eventually(lambda: key.id in str(self.expect(self.root.get(flushes))), what="the flush")
+        self.wait_until_recorded()
         self.crash()
         self.assertEqual(self.usage(key.id), {"valid": 1})
 

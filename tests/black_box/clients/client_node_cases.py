@@ -3,6 +3,7 @@
 import contextlib
 
 from harness.failing_nodes import FailingNodes, assert_billed
+from harness.light_edge import short_leases
 from harness.lossy_proxy import LossyProxy
 from harness.program import eventually, free_port
 
@@ -12,6 +13,8 @@ def urls(*ports):
 
 
 class NodeCases:
+    election = short_leases("it waits until a cut-off edge is stale")
+
     def test_dead_stale_and_hanging_nodes_refuse_nobody_and_cost_nothing(self):
         workspace, caller = self.workspace(), self.admin(["keys:verify"])
         key = self.key(workspace)

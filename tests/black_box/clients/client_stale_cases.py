@@ -5,7 +5,7 @@ import json
 import time
 
 from harness.failing_nodes import assert_billed
-from harness.light_edge import LightEdge, Link, make_group, url_of
+from harness.light_edge import LightEdge, Link, make_group, short_leases, url_of
 from harness.program import eventually, free_port
 
 from clients.batch_proxy import BATCH, LINES, SINGLE, BatchProxy, Relay, Request, line_of
@@ -89,6 +89,8 @@ class StaleBatchCases:
 
 
 class StaleCases(StaleBatchCases):
+    election = short_leases("one test waits until a cut-off edge is stale")
+
     def test_a_lone_stale_node_is_asked_again_without_a_retry_or_an_error(self) -> None:
         (node,), key = self.nodes("stale"), self.customer()
         driver = self.application(url=node.url, retries=0)

@@ -15,7 +15,7 @@ import pathlib
 import tempfile
 
 from harness.budget import SEED
-from harness.cluster import QUICK_ELECTION, patient
+from harness.cluster import patient, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import ROOT, eventually
 
@@ -73,7 +73,7 @@ def discrepancies(requests, books):
 
 
 class BillingDrill(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("bills must be right across the election after a kill")
 
     @classmethod
     def setUpClass(cls):

@@ -9,7 +9,7 @@ import unittest
 from harness.budget import budget
 from harness.cases import LedgerCase, MovedClockCase, rfc3339, seconds_of
 from harness.certificates import Certificates
-from harness.cluster import QUICK_ELECTION, Cluster, Node
+from harness.cluster import Cluster, Node, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.moved_clock import HOUR, MovedClock, clock_off_by
 from harness.program import eventually, run_program
@@ -145,7 +145,7 @@ class ClocksThatAreSet(unittest.TestCase):
     """Clocks of running nodes are set; then the node that leads is killed."""
 
     def setUp(self):
-        self.cluster = SettableCluster(arguments=QUICK_ELECTION)
+        self.cluster = SettableCluster(arguments=quick_election("the tests are about who wins an election"))
         self.addCleanup(self.cluster.close)
         self.home = ClusterCase.workspace(self, self.cluster.wait_for_leader())
 

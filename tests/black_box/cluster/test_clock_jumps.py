@@ -4,7 +4,7 @@ import time
 import unittest
 
 from harness.cases import LedgerCase, rfc3339, seconds_of
-from harness.cluster import QUICK_ELECTION, Cluster, Node
+from harness.cluster import Cluster, Node
 from harness.moved_clock import DAY, HOUR, QUIET_MOMENT, MovedClock, clock_off_by
 from harness.program import eventually, run_program
 
@@ -101,7 +101,7 @@ class ClusterWithClocks(Cluster):
 
 class AllClocksJump(unittest.TestCase):
     def test_the_ledgers_time_does_not_follow(self):
-        cluster = ClusterWithClocks(arguments=QUICK_ELECTION)
+        cluster = ClusterWithClocks()
         self.addCleanup(cluster.close)
         for seconds, logged in ((365 * DAY, "clock_jump_held"), (-365 * DAY, "clock_jump_ended")):
             for node in cluster.nodes:
@@ -116,7 +116,7 @@ class AllClocksJump(unittest.TestCase):
 
 class TwoWrongClocks(unittest.TestCase):
     def setUp(self):
-        self.cluster = ClusterWithClocks(arguments=QUICK_ELECTION)
+        self.cluster = ClusterWithClocks()
         self.addCleanup(self.cluster.close)
         self.right, *self.wrong = self.cluster.nodes
 

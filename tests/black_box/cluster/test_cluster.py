@@ -8,6 +8,7 @@ from harness.cases import usage_counts
 from harness.cluster import Cluster
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
+from harness.recorded import wait_until_recorded
 
 
 class AnyNode(ClusterCase):
@@ -30,8 +31,7 @@ class AnyNode(ClusterCase):
         self.expect(follower.root().post(f"{home}/keys:update", change))
         self.assertEqual(self.code(leader, key.token), "suspended")
         refusals = f"{home}/usage:refusals?key={key.id}"
-        eventually(lambda: leader.root().get(refusals).json["causes"])
-        self.cluster.wait_until_applied()
+        wait_until_recorded(self.cluster)
         for root in (node.root() for node in self.cluster.nodes):
             (found,) = self.expect(root.post(f"{home}/keys:find", {"texts": [key.token]}))["items"]
             (cause,) = self.expect(root.get(refusals))["causes"]

@@ -12,7 +12,7 @@ import random
 import unittest
 
 from harness.budget import SEED, budget
-from harness.cluster import election_timeout
+from harness.cluster import quick_election
 from harness.program import ROOT, eventually
 
 from cluster import process_faults as faults
@@ -64,7 +64,8 @@ class ClusterFaults(unittest.TestCase):
 
     def setUp(self):
         if not self.cluster:
-            type(self).cluster = FaultyCluster(arguments=election_timeout(ELECTION_SECONDS))
+            flags = quick_election("faults must outlast elections and leases", ELECTION_SECONDS)
+            type(self).cluster = FaultyCluster(arguments=flags)
             self.cluster.wait_until_whole()
 
     def follower(self):

@@ -6,7 +6,7 @@ import time
 import unittest
 
 from harness.cases import usage_counts
-from harness.cluster import QUICK_ELECTION, QUICK_LEASE_SECONDS, STEADY_SECONDS, Cluster
+from harness.cluster import QUICK_LEASE_SECONDS, STEADY_SECONDS, Cluster, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import PATIENCE, Server, eventually, run_program, within
 
@@ -14,7 +14,7 @@ LEASE = QUICK_LEASE_SECONDS * 1.01  # with what clocks may drift
 
 
 class Life(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("the tests wait for elections, and for the end of leases")
 
     def test_a_killed_leader_is_replaced_and_nothing_answered_is_lost(self):
         leader = self.cluster.wait_for_leader()
@@ -80,7 +80,7 @@ class Life(ClusterCase):
 
     def test_who_was_away_and_one_that_joined_meanwhile_find_each_other(self):
         """The ledger could tell them, but only the one that leads hands it on; and the other has moved."""
-        cluster = Cluster(arguments=QUICK_ELECTION)
+        cluster = Cluster(arguments=quick_election("a node looks for others when its timeout ends"))
         self.addCleanup(cluster.close)
         leader, (away, _) = cluster.wait_for_leader(), cluster.followers()
         away.stop()
@@ -98,7 +98,7 @@ class Life(ClusterCase):
         eventually(away.is_ready, 10, "a node that hears of the new leader and is heard")
 
     def test_no_node_is_removed_that_the_others_need(self):
-        cluster = Cluster(arguments=QUICK_ELECTION)
+        cluster = Cluster(arguments=quick_election("it waits until a killed node counts as gone"))
         self.addCleanup(cluster.close)
         leader, (dead, needed) = cluster.wait_for_leader(), cluster.followers()
         dead_id, needed_id = (node.status()["self"] for node in (dead, needed))
@@ -196,7 +196,7 @@ class Revocation(RevocationCase):
 
 
 class RevocationWithoutANode(RevocationCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("a revocation waits out the lease of a paused node")
 
     def test_a_node_that_stands_still_is_waited_for_no_longer_than_its_lease(self):
         leader = self.cluster.wait_for_leader()
@@ -214,7 +214,7 @@ class RevocationWithoutANode(RevocationCase):
 
 
 class LastWords(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits for the end of a lease")
 
     def test_uses_that_a_stop_left_unsaid_outlive_a_start_that_is_killed(self):
         follower = self.cluster.followers()[0]
@@ -295,7 +295,7 @@ class Copies(ClusterCase):
 
 class Silence(unittest.TestCase):
     def test_a_new_leader_knows_at_once_who_is_there_and_how_long_the_last_one_is_silent(self):
-        cluster = Cluster(arguments=QUICK_ELECTION)
+        cluster = Cluster(arguments=quick_election("it waits for the election after a leader is killed"))
         self.addCleanup(cluster.close)
         dead = cluster.wait_for_leader()
         dead.kill()
@@ -374,7 +374,7 @@ class LastResort(ClusterCase):
         self.assertIn("other nodes were removed from the cluster", done.stdout)
         again = run_program("recover", "--force-new-cluster", "--data", left.data)
         self.assertEqual(again.returncode, 5, again)
-        left.hurry()
+        left.hurry("the revocation waits out the leases of the lost nodes")
         left.start()
         self.cluster.wait_until_applied()
         self.assertEqual(self.code(left, key.token), "valid")

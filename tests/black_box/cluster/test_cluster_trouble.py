@@ -2,7 +2,7 @@
 
 import signal
 
-from harness.cluster import QUICK_ELECTION
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program, within
 
@@ -14,7 +14,8 @@ ERROR = 1
 class Trouble(ClusterCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = FaultyCluster(voters=3, edges=1, arguments=QUICK_ELECTION)
+        flags = quick_election("the tests wait until nodes are stale, or count as gone")
+        cls.cluster = FaultyCluster(voters=3, edges=1, arguments=flags)
         cls.addClassCleanup(cls.cluster.close)
 
     def setUp(self):

@@ -5,7 +5,7 @@ import json
 from harness.cases import usage_counts
 from harness.cluster import Cluster
 from harness.cluster_cases import ClusterCase
-from harness.program import eventually
+from harness.recorded import wait_until_recorded
 
 # Each check is a row of 12 kB, and they gather for five seconds. An entry holds 48 MiB.
 ARGUMENTS = ("--usage-detail", "each", "--usage-flush-interval", "10s")
@@ -28,9 +28,7 @@ class FlushBacklog(ClusterCase):
         for _ in range(CHECKS):
             answer = client.post("/v1/verify", body)
             self.assertEqual(answer.json["code"], "valid")
-
-        def counted():
-            return usage_counts(node.root().get(f"/v1/keys/{key.id}/usage").json)["valid"]
-
-        eventually(lambda: counted() == CHECKS, 30, "all checks")
+        wait_until_recorded(node)
+        usage = self.expect(node.root().get(f"/v1/keys/{key.id}/usage"))
+        self.assertEqual(usage_counts(usage)["valid"], CHECKS)
         self.key(node, workspace)

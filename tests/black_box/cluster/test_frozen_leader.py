@@ -6,7 +6,7 @@ Its connections stand, so that nothing but its silence tells.
 import secrets
 import signal
 
-from harness.cluster import LEASE_TIMEOUTS, election_timeout, settled
+from harness.cluster import LEASE_TIMEOUTS, quick_election, settled
 from harness.cluster_cases import ClusterCase
 from harness.program import PATIENCE, Deadline, eventually, in_threads
 
@@ -17,7 +17,7 @@ SOON = 2.5 * PATIENCE
 
 
 class FrozenLeader(ClusterCase):
-    arguments = election_timeout(ELECTION_SECONDS)
+    arguments = quick_election("the tests time the election after a pause", ELECTION_SECONDS)
 
     def setUp(self):
         self.find_roles()

@@ -5,7 +5,7 @@ import secrets
 import time
 
 from harness.cases import seconds_of
-from harness.cluster import QUICK_ELECTION
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
 from retention.erased_data import files_with, finished
@@ -107,7 +107,11 @@ class LongLeases(EdgeCase):
 
 class SlowEdge(EdgeCase):
     voters, edges = 1, 1
-    arguments = ("--election-timeout", "1s", "--edges-slow-after", "1s")  # a lease outlasts a trip
+    arguments = (
+        *quick_election("a lease must end, but outlast a trip", 1),
+        "--edges-slow-after",
+        "1s",
+    )
 
     def test_it_delays_one_revocation_and_answers_again_once_it_keeps_up(self):
         first, *later = (self.key(self.leader, self.slug) for _ in range(4))
@@ -123,7 +127,7 @@ class SlowEdge(EdgeCase):
 
 
 class SlowLink(EdgeCase):
-    arguments = ("--election-timeout", "500ms")  # a lease of 2 s is shorter than the round trip
+    arguments = quick_election("a lease of 2 s is shorter than the round trip", 0.5)
     voters, edges = 1, 1
 
     def test_it_is_not_called_a_wrong_clock_but_a_wrong_clock_behind_it_is(self):
@@ -140,7 +144,8 @@ class SlowLink(EdgeCase):
 
 
 class DeadEdge(EdgeCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits until a stopped edge counts as absent")
+
     voters, edges = 1, 2
 
     def test_an_erasure_waits_for_it_and_says_that_its_disk_is_not_clean(self):
@@ -207,7 +212,8 @@ class NotYetStarted(ClusterCase):
 
 
 class FullOfDeadEdges(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("the join waits out the leases of dead edges")
+
     voters, edges = 1, 1
 
     def test_a_voter_can_still_join(self):

@@ -16,7 +16,7 @@ import unittest
 from harness.budget import budget
 from harness.cases import usage_counts
 from harness.certificates import Certificates
-from harness.cluster import QUICK_ELECTION, Cluster, Node
+from harness.cluster import Cluster, Node, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import START_SECONDS, STOP_SECONDS, Server, eventually, free_port, run_program
 from harness.stand_in import StandInCase
@@ -127,7 +127,8 @@ class Joining(unittest.TestCase):
         self.assertIn("needs --join-token-file", node.log_tail())
 
     def test_an_edge_names_no_leader_that_is_gone(self):
-        cluster = Cluster(voters=1, edges=1, arguments=QUICK_ELECTION)
+        flags = quick_election("it waits until the leader counts as gone")
+        cluster = Cluster(voters=1, edges=1, arguments=flags)
         self.addCleanup(cluster.close)
         leader, (edge,) = cluster.wait_for_leader(), cluster.followers()
         self.assertEqual(edge.status()["leader"], leader.status()["self"])
@@ -272,7 +273,7 @@ class Joined(ClusterCase):
 
 
 class LostDisk(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits until the lost node counts as gone")
 
     def test_the_doctor_names_the_command_that_replaces_the_node(self):
         node = self.cluster.followers()[0]

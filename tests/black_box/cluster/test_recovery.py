@@ -10,7 +10,7 @@ import threading
 import unittest
 
 from harness.certificates import Certificates
-from harness.cluster import QUICK_ELECTION, Cluster
+from harness.cluster import Cluster, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
 from harness.terminal import CONFIGURATION, CONFLICT, ERROR, SUCCESS
@@ -71,7 +71,7 @@ class Unreachable:
 
 
 class OthersStillServe(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits for the end of a lease")
 
     def test_a_stopped_node_goes_on_alone_only_when_the_others_are_gone(self):
         left, *others = self.cluster.followers() + [self.cluster.wait_for_leader()]
@@ -194,7 +194,7 @@ class Edge(ClusterCase):
 
 
 class AllMoved(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("an election shows that the nodes have found each other")
 
     def test_nodes_that_moved_at_once_find_each_other_by_what_one_is_told(self):
         ids = {node: node.status()["self"] for node in self.cluster.nodes}
@@ -301,7 +301,7 @@ class OldBackup(ClusterCase):
         new = self.cluster.make_node()
         self.addCleanup(new.close)
         new.data, new.root_token = data, leader.root_token
-        new.hurry()
+        new.hurry("a revocation waits out the leases of the former nodes")
         new.start()
         self.cluster.wait_until_applied(new)
         self.assertEqual(self.code(new, revoked[0].token), "valid")

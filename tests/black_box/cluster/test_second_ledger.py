@@ -1,7 +1,7 @@
 """Nodes from before a recovery are started again: two ledgers run, and nobody must end the wrong
 one."""
 
-from harness.cluster import QUICK_ELECTION
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
 
@@ -9,7 +9,7 @@ ERROR, SUCCESS = 1, 0
 
 
 class SecondLedger(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits for elections, and for nodes to count as gone")
 
     def doctor(self, node, status):
         result = run_program(

@@ -14,15 +14,14 @@ from functools import partial
 from harness.budget import budget
 from harness.cases import Key
 from harness.cluster import (
-    QUICK_ELECTION,
     QUICK_LEASE_SECONDS,
     QUICK_SECONDS,
-    Cluster,
+    HostedCluster,
     Node,
+    quick_election,
     settled,
 )
 from harness.cluster_cases import ClusterCase
-from harness.faulty_host import Host
 from harness.light_edge import LightEdge, make_group
 from harness.program import Server, eventually
 
@@ -35,14 +34,6 @@ LIMITS: dict[str, dict[str, object]] = {
     "overdraft": {"quota": {"limit": PLENTY, "window": None, "overdraft": PLENTY // 100}},
     "quota lease": {"quota": {"limit": PLENTY, "window": None, "lease": True}},
 }
-
-
-class HostedCluster(Cluster):
-    def make_node(self) -> Node:
-        node = super().make_node()
-        node.host_below = Host(node.directory)
-        node.environment = node.host_below.environment
-        return node
 
 
 @contextlib.contextmanager
@@ -85,7 +76,8 @@ def code_at(server: Server, key: Key) -> str:
 class SlowDiskCase(ClusterCase):
     @classmethod
     def setUpClass(cls) -> None:
-        cls.cluster = HostedCluster(cls.voters, arguments=QUICK_ELECTION)
+        flags = quick_election("syncs must take longer than an election or a lease")
+        cls.cluster = HostedCluster(cls.voters, arguments=flags)
         cls.addClassCleanup(cls.cluster.close)
 
     def setUp(self) -> None:

@@ -9,7 +9,7 @@ import http.server
 import io
 import threading
 
-from harness.light_edge import SHORT_LEASES, EdgeCase
+from harness.light_edge import EdgeCase
 from harness.program import eventually
 
 OPENING, SNAPSHOT, BATCH, PROOF = range(4)
@@ -161,7 +161,6 @@ def wait_for_log(edge, words):
 
 
 class FeedCase(EdgeCase):
-    election = SHORT_LEASES
     arguments = ("--seal-interval", "100ms")
 
     def mock(self):

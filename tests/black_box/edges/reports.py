@@ -5,8 +5,8 @@ import hashlib
 
 from audit.forgery import Signer
 from harness.cases import rfc3339, seconds_of
-from harness.light_edge import SHORT_LEASES, EdgeCase
-from harness.program import eventually, run_program
+from harness.light_edge import EdgeCase
+from harness.program import run_program
 
 OFTEN = ("--usage-report-interval", "20ms")
 RARELY = ("--usage-report-interval", "1m")
@@ -94,14 +94,8 @@ def spooled(edge):
     return sorted(edge.data.glob("reports/*.report"))
 
 
-def wait_until_reported(edge):
-    eventually(lambda: edge.metric(UNREPORTED) == 0, 40, "the delivery of all reports")
-
-
 class ReportCase(EdgeCase):
     """Each test has a workspace that its edges serve even when they are cut off."""
-
-    election = SHORT_LEASES
 
     def setUp(self):
         self.slug = self.workspace(onStale="serve")

@@ -7,11 +7,11 @@ from pathlib import Path
 from typing import Any
 
 from harness.cases import Key, made_up_token, seconds_of
-from harness.light_edge import SHORT_LEASES, EdgeCase
+from harness.light_edge import EdgeCase
 from harness.lossy_proxy import LossyProxy
 from harness.program import Server, eventually, run_program
 
-from edges.reports import OFTEN, wait_until_reported
+from edges.reports import OFTEN
 
 USAGE, CONFLICT, INTEGRITY = 2, 5, 6
 BRING_BACK = ("--revoke", "--bring-back")
@@ -23,7 +23,6 @@ def digest_of(token: str) -> str:
 
 
 class RestoreCase(EdgeCase):
-    election = SHORT_LEASES
     server: Any
     root: Any
 
@@ -297,7 +296,7 @@ class ReportsInFlight(RestoreCase):
         self.far = self.edge(self.group(self.home), *OFTEN, upstreams=self.wire)
         self.back_up()
         self.verify(self.payer.token, self.far.client(), cost=3)
-        wait_until_reported(self.far)
+        self.wait_until_recorded()
         self.wire.cut(answers_only=True)
         if unanswered:
             self.verify(self.payer.token, self.far.client(), cost=unanswered)

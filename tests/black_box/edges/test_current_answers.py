@@ -1,6 +1,6 @@
 """A caller can require a current answer, which a stale node declines for free."""
 
-from harness.cluster import QUICK_ELECTION, election_timeout
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import EdgeCase
 from harness.program import eventually
@@ -19,7 +19,16 @@ def readiness(node):
 
 
 class AtLightEdges(EdgeCase):
-    election = election_timeout(0.5)  # the default
+    def test_an_unknown_requirement_is_refused(self):
+        key = self.key(self.workspace())
+        for value, status in (("fresh", 400), ("", 200), ("Current", 200)):
+            self.assertEqual(check(self.server, key, {"X-Keyledger-Require": value}).status, status)
+        for query, status in (("require=fresh", 400), ("probe=%zz", 200), ("require=answers", 200)):
+            self.assertEqual(self.root.get("/readyz?" + query).status, status)
+
+
+class AtCutOffEdges(EdgeCase):
+    election = quick_election("it waits until a cut-off edge is stale", 0.5)
 
     def test_every_route_declines_what_it_would_answer_from_stale_tables(self):
         serving, denying = self.workspace(onStale="serve", staleFor="1h"), self.workspace()
@@ -46,16 +55,9 @@ class AtLightEdges(EdgeCase):
         results = edge.client(gateway).post("/v1/verify:batch", batch, headers=CURRENT).json
         self.assertEqual([r["body"]["code"] for r in results["results"]], ["not_current", "stale"])
 
-    def test_an_unknown_requirement_is_refused(self):
-        key = self.key(self.workspace())
-        for value, status in (("fresh", 400), ("", 200), ("Current", 200)):
-            self.assertEqual(check(self.server, key, {"X-Keyledger-Require": value}).status, status)
-        for query, status in (("require=fresh", 400), ("probe=%zz", 200), ("require=answers", 200)):
-            self.assertEqual(self.root.get("/readyz?" + query).status, status)
-
 
 class AtMembers(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits until a cut-off edge is stale")
     voters, edges = 1, 1
 
     def test_a_declined_check_takes_nothing_from_the_key(self):

@@ -1,6 +1,6 @@
 """`keyledger edges`, and what `doctor` and `config check` say about light edges."""
 
-from harness.light_edge import SHORT_LEASES, EdgeCase, Group, url_of
+from harness.light_edge import EdgeCase, Group, short_leases, url_of
 from harness.program import eventually, free_port, run_program
 from harness.stand_in import StandInCase
 from harness.terminal import CONFLICT, ERROR, NOT_FOUND, USAGE, TerminalCase
@@ -13,9 +13,7 @@ def upstream_flags(edge):
     return edge.command("")[5:]
 
 
-class Commands(EdgeCase, TerminalCase):
-    election = SHORT_LEASES
-
+class CommandCase(EdgeCase, TerminalCase):
     def setUp(self):
         self.slug = self.workspace()
 
@@ -26,6 +24,8 @@ class Commands(EdgeCase, TerminalCase):
         """Ignores the exit code, which also depends on this machine's disk."""
         return run_program("doctor", *flags).stdout
 
+
+class Commands(CommandCase):
     def test_the_commands_for_leaks_name_the_group_of_a_token(self):
         group, file = self.group(self.slug), self.server.directory / "leaked.env"
         file.write_text(f"TOKEN={group.token}\n")
@@ -79,26 +79,6 @@ class Commands(EdgeCase, TerminalCase):
         self.cli("edges", "list", "--group", "", status=USAGE)
         self.cli("edges", "list", "--group", "nowhere", status=NOT_FOUND)
 
-    def test_an_edge_that_is_cut_off_is_found_from_both_sides_and_forgotten(self):
-        group, link = self.group(self.slug), self.link()
-        far = self.edge(group, "--edge-name", "far", upstreams=link)
-        self.edge(self.group(self.slug), "--edge-name", "other")
-        self.assertEqual(self.listed(group), ["far"])
-        eventually(lambda: "ready, with a lease" in self.doctor("--url", url_of(far)), 40)
-        link.cut()
-        eventually(lambda: self.listed(group, "--state", "silent") == ["far"], 20)
-        far.wait_until_stale()
-        self.assertEqual(self.listed(group, "--state", "current"), [])
-        at_voter = self.cli("doctor", status=ERROR).stdout
-        self.assertRegex(at_voter, rf"fail +edges +group {group.name}: 1 silent \(far\)")
-        at_edge = self.cli("doctor", "--url", url_of(far), status=ERROR).stdout
-        self.assertRegex(at_edge, "fail +light edge +not ready: it has no lease")
-        self.assertNotIn("cluster", at_edge)
-        self.assertRegex(self.doctor("--data", far.data), "ok +permissions")
-        far.kill()
-        self.cli("edges", "forget", "far", "--yes")
-        self.assertEqual(self.listed(group), [])
-
     def test_doctor_tries_each_upstream_with_the_token(self):
         group = self.group(self.slug)
         edge = self.new_edge(group, upstreams=[self.server, f"http://127.0.0.1:{free_port()}"])
@@ -121,6 +101,30 @@ class Commands(EdgeCase, TerminalCase):
             ([*flags, "--edge-name", "a b"], "--edge-name: must be"),
         ):
             self.assertIn(message, self.cli("config", "check", *wrong, status=CONFIGURATION).stderr)
+
+
+class CutOff(CommandCase):
+    election = short_leases("it waits until a cut-off edge is stale")
+
+    def test_an_edge_that_is_cut_off_is_found_from_both_sides_and_forgotten(self):
+        group, link = self.group(self.slug), self.link()
+        far = self.edge(group, "--edge-name", "far", upstreams=link)
+        self.edge(self.group(self.slug), "--edge-name", "other")
+        self.assertEqual(self.listed(group), ["far"])
+        eventually(lambda: "ready, with a lease" in self.doctor("--url", url_of(far)), 40)
+        link.cut()
+        eventually(lambda: self.listed(group, "--state", "silent") == ["far"], 20)
+        far.wait_until_stale()
+        self.assertEqual(self.listed(group, "--state", "current"), [])
+        at_voter = self.cli("doctor", status=ERROR).stdout
+        self.assertRegex(at_voter, rf"fail +edges +group {group.name}: 1 silent \(far\)")
+        at_edge = self.cli("doctor", "--url", url_of(far), status=ERROR).stdout
+        self.assertRegex(at_edge, "fail +light edge +not ready: it has no lease")
+        self.assertNotIn("cluster", at_edge)
+        self.assertRegex(self.doctor("--data", far.data), "ok +permissions")
+        far.kill()
+        self.cli("edges", "forget", "far", "--yes")
+        self.assertEqual(self.listed(group), [])
 
 
 class RareAnswers(StandInCase):

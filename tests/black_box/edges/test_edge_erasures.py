@@ -3,6 +3,7 @@
 import contextlib
 import re
 
+from harness.light_edge import short_leases
 from harness.program import eventually, run_program
 from retention.erased_data import PATH, finished
 
@@ -12,6 +13,7 @@ ADDRESS = "192.0.2.7"
 
 
 class GoneEdges(ReportCase):
+    election = short_leases("an erasure waits out the leases of absent edges")
     arguments = ("--edges-forget-after", "3s")
 
     def erase(self):

@@ -6,7 +6,7 @@ import threading
 
 from audit.forgery import Signer
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import LightEdge, Link, make_group
+from harness.light_edge import LightEdge, Link, make_group, short_leases
 from harness.program import eventually, run_program
 
 from edges.feed_mock import (
@@ -127,15 +127,6 @@ class Scope(FeedCase):
         for token in tokens:
             wait_for_verdict(edge, token, **self.verify(token))
 
-    def test_an_open_feed_sends_nothing_after_its_token_is_replaced(self):
-        home = self.workspace()
-        group, mock = self.group(home), self.mock()
-        edge = self.edge(group, upstreams=mock)
-        self.expect(self.root.post(f"/v1/edge-groups/{group.id}:rotate", {"grace": "0s"}))
-        self.key(home)
-        wait_for_log(edge, "feed_interrupted")
-        self.assertEqual(mock.of_kind(BATCH), [])
-
     def test_the_route_needs_a_group_token_and_tells_when_it_cannot_resume(self):
         group = self.group(self.workspace())
         for client in (self.root, self.anonymous):
@@ -151,7 +142,22 @@ class Scope(FeedCase):
             self.assertEqual(feed.headers.get_all("X-Accel-Buffering"), ["no"])
 
 
+class ReplacedToken(FeedCase):
+    """It leaves a lease behind, for which the revocations of other tests would wait."""
+
+    def test_an_open_feed_sends_nothing_after_its_token_is_replaced(self):
+        home = self.workspace()
+        group, mock = self.group(home), self.mock()
+        edge = self.edge(group, upstreams=mock)
+        self.expect(self.root.post(f"/v1/edge-groups/{group.id}:rotate", {"grace": "0s"}))
+        self.key(home)
+        wait_for_log(edge, "feed_interrupted")
+        self.assertEqual(mock.of_kind(BATCH), [])
+
+
 class ChangedUpstream(FeedCase):
+    election = short_leases("the tests wait until an edge that distrusts its feed is stale")
+
     # Each restart must get the same heads from the voter's own snapshot.
     arguments = (*FeedCase.arguments, "--snapshot-every-events", "2")
 

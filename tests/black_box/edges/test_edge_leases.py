@@ -3,9 +3,9 @@
 import time
 
 from harness.cases import rfc3339
-from harness.cluster import QUICK_ELECTION
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import SHORT_LEASES, EdgeCase, LightEdge, Link, make_group
+from harness.light_edge import EdgeCase, LightEdge, Link, make_group, short_leases
 from harness.moved_clock import DAY, MovedClock
 from harness.program import eventually
 
@@ -20,7 +20,7 @@ def wait_for(edge, key, code):
 
 
 class LeaseCase(EdgeCase):
-    election = SHORT_LEASES
+    election = short_leases("the tests wait for the end of leases")
 
     def begin(self, round_trip=0.0, **workspace):
         """One key, and one edge behind a link of its own."""
@@ -178,7 +178,7 @@ class SilentEdges(LeaseCase):
 
 
 class NewLeader(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits for an election, and for the end of leases")
 
     def edge(self, upstreams, group):
         edge = LightEdge(upstreams, group)

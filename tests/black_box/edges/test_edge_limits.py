@@ -5,11 +5,11 @@ import contextlib
 import hashlib
 
 from audit.forgery import Signer
-from harness.cases import usage_counts
-from harness.cluster import QUICK_ELECTION, patient
+from harness.cluster import patient, quick_election
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import SHORT_LEASES, EdgeCase, LightEdge, make_group
+from harness.light_edge import EdgeCase, LightEdge, make_group, short_leases
 from harness.program import eventually, in_threads
+from harness.recorded import wait_until_recorded
 
 LEASED = {"limit": 1000, "window": None, "lease": True}
 
@@ -131,7 +131,7 @@ class Rates(LimitsCase):
 
 
 class RatesInAnOutage(LimitsCase):
-    election = SHORT_LEASES
+    election = short_leases("it waits until a cut-off edge is stale")
 
     def test_a_cut_off_edge_allows_the_whole_limit_before_and_after_its_lease_ends(self):
         edge, other = self.fleet(2, onStale="serve")
@@ -314,7 +314,7 @@ class Quotas(LimitsCase):
 
 
 class NewLeader(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits for the election after a leader is killed")
 
     def test_limits_hold_across_a_change_of_leader(self):
         leader = self.cluster.wait_for_leader()
@@ -332,8 +332,7 @@ class NewLeader(ClusterCase):
         self.assertEqual(sum(drained), 20)
         costly = {"token": leased.token, "cost": 10}
         allowed = [patient(first).post("/v1/verify", costly).json["valid"]]
-        usage = f"/v1/keys/{limited.id}/usage"
-        eventually(lambda: usage_counts(leader.patient_root().get(usage).json).get("valid") == 20)
+        wait_until_recorded(self.cluster, first)
 
         leader.kill()
         self.cluster.wait_for_leader(other_than=leader)

@@ -3,9 +3,9 @@
 import pathlib
 from typing import Any
 
-from harness.cluster import QUICK_ELECTION, patient
+from harness.cluster import patient
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import SHORT_LEASES
+from harness.light_edge import short_leases
 from harness.program import eventually, in_threads
 
 from edges.test_edge_limits import check, drain, send
@@ -67,7 +67,7 @@ class Connected(MeterCase):
         self.subscribe(pace=rate("cost", 100))
         key = self.key(self.home, owner="ada", environment="test")
         self.assertEqual(drain(self.start_edge(), key, cost=45), 2)
-        self.used(key.id, {"valid": 2, "rate_limited": 1}, 20)
+        self.used(key.id, {"valid": 2, "rate_limited": 1})
         self.assertEqual(drain(self.server, key, cost=5), 2)
 
     def test_exact_quotas_charges_and_refunds_go_through_the_leader(self) -> None:
@@ -137,21 +137,6 @@ class WithoutFeed(bytearray):
 
 
 class CutOff(MeterCase):
-    election = SHORT_LEASES
-
-    def test_a_stale_edge_commits_nothing_by_outdated_meters(self) -> None:
-        self.subscribe(exact=quota("checks", 1000))
-        key = self.key(self.home, owner="ada", scopes=["mail:send", "mail:read"])
-        edge = self.start_edge()
-        self.line.sent = WithoutFeed()
-        self.line.reset()
-        meters = {"meters": {"emails": {"scopes": ["mail:send"]}}}
-        self.expect(self.root.patch(f"/v1/workspaces/{self.home}", meters))
-        edge.wait_until_stale()
-        eventually(lambda: check(edge, key, scopes=["mail:read"]).json.get("valid"), 20)
-        for headers in ({}, {"Idempotency-Key": "job"}):
-            self.problem(check(edge, key, headers, scopes=["mail:send"]), 503, "stale")
-
     def test_only_unlimited_overage_outlasts_an_outage_and_restarts(self) -> None:
         key = self.subscribe(
             open=quota("emails", 5, overage="unlimited"),
@@ -179,8 +164,25 @@ class CutOff(MeterCase):
         self.wait_for_use(open=1004, bounded=110, exact=0)
 
 
+class Stale(MeterCase):
+    election = short_leases("it waits until an edge without its feed is stale")
+
+    def test_a_stale_edge_commits_nothing_by_outdated_meters(self) -> None:
+        self.subscribe(exact=quota("checks", 1000))
+        key = self.key(self.home, owner="ada", scopes=["mail:send", "mail:read"])
+        edge = self.start_edge()
+        self.line.sent = WithoutFeed()
+        self.line.reset()
+        meters = {"meters": {"emails": {"scopes": ["mail:send"]}}}
+        self.expect(self.root.patch(f"/v1/workspaces/{self.home}", meters))
+        edge.wait_until_stale()
+        eventually(lambda: check(edge, key, scopes=["mail:read"]).json.get("valid"), 20)
+        for headers in ({}, {"Idempotency-Key": "job"}):
+            self.problem(check(edge, key, headers, scopes=["mail:send"]), 503, "stale")
+
+
 class Followers(ClusterCase):
-    arguments = (*QUICK_ELECTION, "--usage-detail", "each")
+    arguments = ("--usage-detail", "each")
 
     def test_their_checks_count_on_every_node(self) -> None:
         leader = self.cluster.wait_for_leader()

@@ -8,15 +8,14 @@ import ssl
 import threading
 
 from harness.certificates import Certificates
-from harness.light_edge import SHORT_LEASES, EdgeCase, make_group, url_of
+from harness.cluster import STEADY_ELECTION
+from harness.light_edge import EdgeCase, make_group, short_leases, url_of
 from harness.program import START_SECONDS, Server, eventually, free_port, in_threads, run_program
 
 CONFIGURATION = 78
 
 
-class Process(EdgeCase):
-    election = SHORT_LEASES
-
+class ProcessCase(EdgeCase):
     def refuses(self, edge, message, status=CONFIGURATION):
         result = run_program(*edge.command("127.0.0.1:0"))
         self.assertEqual((result.returncode, result.stdout), (status, ""), result.stderr)
@@ -32,7 +31,7 @@ class Process(EdgeCase):
         edge.host, edge.port = ready[1], int(ready[2])
 
     def other_voter(self):
-        voter = Server()
+        voter = Server(STEADY_ELECTION)
         self.addCleanup(voter.close)
         voter.init()
         workspace = {"slug": "shop", "name": "Shop", "prefix": "sh"}
@@ -40,6 +39,8 @@ class Process(EdgeCase):
         self.expect(voter.start().client(voter.root_token).post("/v1/workspaces", workspace), 201)
         return voter, make_group(voter, "far", ["shop"])
 
+
+class Process(ProcessCase):
     def test_a_wrong_token_or_key_ends_the_start(self):
         group = self.group(self.workspace())
         for changed, message in (
@@ -119,18 +120,6 @@ class Process(EdgeCase):
         self.becomes_ready(edge)
         edge.stop()
 
-    def test_it_moves_on_to_a_server_that_answers(self):
-        home, first, second = self.workspace(), self.link(), self.link()
-        key = self.key(home)
-        edge = self.edge(self.group(home), upstreams=[first, second, self.server])
-        client = edge.client(key.token)
-        first.cut()
-        second.close()
-        self.act(key.id, "revoke")
-        self.assertIn(client.get("/v1/me").status, (401, 503))
-        eventually(lambda: client.get("/v1/me").status == 401, 10)
-        edge.stop()
-
     def test_https_with_a_private_ca_that_sighup_reads_again(self):
         voter, group = self.other_voter()
         voter.stop()
@@ -158,17 +147,6 @@ class Process(EdgeCase):
             edge.spawn()
             self.logs(edge, message)
             edge.stop()
-
-    def test_a_new_token_is_read_when_the_old_one_is_refused(self):
-        home = self.workspace()
-        edge = self.edge(self.group(home))
-        rotated = self.root.post(f"/v1/edge-groups/{edge.group.id}:rotate", {"grace": "0s"})
-        edge.wait_until_stale()
-        self.assertEqual(edge.get("/readyz?verbose").json["reason"], "stale")
-        self.assertEqual(edge.metric("keyledger_edge_lease_held"), 0)
-        edge.token_file.write_text(self.expect(rotated)["token"] + "\r\n", encoding="utf-16")
-        edge.wait_until_ready()
-        edge.stop()
 
     def test_a_reload_counts_every_check(self):
         home, added = self.workspace(onStale="serve"), self.workspace()
@@ -211,3 +189,30 @@ class Process(EdgeCase):
         self.assertEqual(edge.metric('keyledger_checks_total{outcome="valid"}'), 1)
         edge.stop()
         self.assertEqual(self.usage(key.id), {"valid": 1})
+
+
+class LostLeases(ProcessCase):
+    election = short_leases("the tests wait for the end of a lease")
+
+    def test_it_moves_on_to_a_server_that_answers(self):
+        home, first, second = self.workspace(), self.link(), self.link()
+        key = self.key(home)
+        edge = self.edge(self.group(home), upstreams=[first, second, self.server])
+        client = edge.client(key.token)
+        first.cut()
+        second.close()
+        self.act(key.id, "revoke")
+        self.assertIn(client.get("/v1/me").status, (401, 503))
+        eventually(lambda: client.get("/v1/me").status == 401, 10)
+        edge.stop()
+
+    def test_a_new_token_is_read_when_the_old_one_is_refused(self):
+        home = self.workspace()
+        edge = self.edge(self.group(home))
+        rotated = self.root.post(f"/v1/edge-groups/{edge.group.id}:rotate", {"grace": "0s"})
+        edge.wait_until_stale()
+        self.assertEqual(edge.get("/readyz?verbose").json["reason"], "stale")
+        self.assertEqual(edge.metric("keyledger_edge_lease_held"), 0)
+        edge.token_file.write_text(self.expect(rotated)["token"] + "\r\n", encoding="utf-16")
+        edge.wait_until_ready()
+        edge.stop()

@@ -1,5 +1,6 @@
 """A light edge follows `onStale` while it loads its keys again."""
 
+from harness.light_edge import short_leases
 from harness.program import eventually
 
 from edges.feed_mock import FeedCase, verdict_at, wait_for_verdict
@@ -9,6 +10,8 @@ START = b"\1\1"  # the version and step of a run's first request for a lease
 
 
 class Reload(FeedCase):
+    election = short_leases("the tests wait until the old run is stale")
+
     def setUp(self):
         lenient, strict = self.workspace(onStale="serve"), self.workspace()
         self.served, self.refused = self.key(lenient), self.key(strict)
@@ -26,7 +29,7 @@ class Reload(FeedCase):
         self.assertEqual(verdict_at(self.near, self.refused.token)["status"], 503)
         self.way.mend()
         wait_for_verdict(self.near, self.refused.token, valid=True)
-        self.used(self.served.id, {"valid": 1}, 40)
+        self.used(self.served.id, {"valid": 1})
 
     def test_the_old_run_answers_until_the_new_one_finds_a_leader(self):
         self.way.blocks = lambda path, _: path == LEASE

@@ -4,15 +4,13 @@ import hashlib
 import json
 import random
 
-from harness.light_edge import SHORT_LEASES, EdgeCase
+from harness.light_edge import EdgeCase, short_leases
 from harness.program import eventually, run_program
 
 INTEGRITY = 6
 
 
-class Restore(EdgeCase):
-    election = SHORT_LEASES
-
+class RestoreCase(EdgeCase):
     def run_command(self, *arguments):
         url = f"http://127.0.0.1:{self.server.port}"
         caller = {"KEYLEDGER_URL": url, "KEYLEDGER_TOKEN": self.server.root_token}
@@ -53,44 +51,6 @@ class Restore(EdgeCase):
         lines = self.cli("keys", "compare", "--with", self.far.data, *flags).splitlines()
         return {item["id"]: item["missing"] for item in map(json.loads, lines) if item["missing"]}
 
-    def test_restrictions_outlast_a_restore_and_a_crash_and_can_be_repeated(self):
-        home = self.workspace()
-        keys = [self.key(home, scopes=["a:*"], owner="ada-lovelace") for _ in range(7)]
-        revoked, suspended, rotated, scoped, fenced, later, _ = keys
-        self.back_up(home)
-        self.act(revoked.id, "revoke")
-        self.act(suspended.id, "suspend")
-        self.act(rotated.id, "rotate", {"grace": "0s"})
-        self.set_scopes(scoped, "a:read")
-        self.expect(self.root.patch(f"/v1/keys/{fenced.id}", {"allowedIps": ["192.0.2.7"]}))
-        self.wait_for(fenced, "ip_not_allowed")
-        obstacle = self.far.data / "restrictions"
-        obstacle.mkdir()
-        self.restore()
-        self.wait_for(self.key(home), "valid")
-        self.assertIn("restrictions_not_stored", self.far.log_tail())
-        obstacle.rmdir()
-        eventually(obstacle.is_file, 20, "a second attempt to store them")
-        self.set_scopes(scoped, "a:read", "a:write")
-        self.act(later.id, "revoke")
-        self.wait_for(later, "revoked")
-        codes = ["revoked", "suspended", "revoked", "insufficient_scope", "ip_not_allowed"]
-        codes += ["revoked", "valid"]
-        self.assertEqual([self.at_edge(key, scopes=["a:write"]) for key in keys], codes)
-        self.assertIn("restrictions_kept", self.far.log_tail())
-        self.far.crash()
-        self.assertEqual([self.at_edge(key, scopes=["a:write"]) for key in keys], codes)
-        self.assertEqual(self.at_edge(scoped, scopes=["a:read"]), "valid")
-        self.assertIn("keeps restrictions", self.cli("edges", "list", "-o", "table"))
-        self.assertIn("accept-history", self.run_command("doctor").stdout)
-        self.assertNotIn(b"ada-lovelace", (self.far.data / "restrictions").read_bytes())
-
-        self.assertEqual(set(self.compare("--revoke", "--yes")), {key.id for key in keys[:5]})
-        self.assertEqual([self.code(key.token, scopes=["a:write"]) for key in keys], codes)
-        self.assertEqual(self.compare(), {})
-        self.far.stop()
-        self.assert_damage_is_refused(self.far.data / "restrictions")
-
     def assert_damage_is_refused(self, file):
         whole, dice = file.read_bytes(), random.Random(1)
         for _ in range(8):
@@ -104,30 +64,8 @@ class Restore(EdgeCase):
         self.assertEqual(result.returncode, INTEGRITY, result)
         self.assertIn("restrictions is damaged", result.stderr)
 
-    def test_only_an_acceptance_ends_them_even_if_the_new_history_is_longer(self):
-        home = self.workspace()
-        key = self.key(home)
-        self.cli("edges", "accept-history", "--yes")
-        self.back_up(home)
-        self.act(key.id, "suspend")
-        self.wait_for(key, "suspended")
-        self.wire.cut()
-        self.restore()
-        for number in range(12):
-            self.expect(self.root.patch(f"/v1/keys/{key.id}", {"name": f"name {number}"}))
-        self.wire.mend()
-        eventually(self.keeps_restrictions, 20, "a marked edge")
-        self.expect(self.root.patch("/v1/workspaces/system", {"name": "Renamed"}))
-        self.wait_for(self.key(home), "valid")
-        self.assertEqual(self.at_edge(key), "suspended")
-        bound = self.admin(["*"], resource={"kind": "workspace", "id": home})
-        for caller in (bound, self.admin(["keys:write"])):
-            self.problem(self.server.client(caller.token).post("/v1/edges:accept-history", {}), 403)
-        self.cli("edges", "accept-history", "--yes")
-        self.wait_for(key, "valid")
-        self.assertFalse(self.keeps_restrictions() or (self.far.data / "restrictions").exists())
-        self.cli("audit", "verify", "--data", self.server.data)
 
+class Restore(RestoreCase):
     def test_a_plans_lost_scopes_and_a_lost_downgrade_are_kept(self) -> None:
         home = self.workspace()
         path = f"/v1/workspaces/{home}"
@@ -167,3 +105,69 @@ class Restore(EdgeCase):
             self.wait_for(good, "valid")
             self.assertEqual(self.at_edge(revoked), "revoked")
             self.far.stop()
+
+
+class CutOffOrCrashed(RestoreCase):
+    election = short_leases("changes wait out the lease of a crashed or cut-off edge")
+
+    def test_restrictions_outlast_a_restore_and_a_crash_and_can_be_repeated(self):
+        home = self.workspace()
+        keys = [self.key(home, scopes=["a:*"], owner="ada-lovelace") for _ in range(7)]
+        revoked, suspended, rotated, scoped, fenced, later, _ = keys
+        self.back_up(home)
+        self.act(revoked.id, "revoke")
+        self.act(suspended.id, "suspend")
+        self.act(rotated.id, "rotate", {"grace": "0s"})
+        self.set_scopes(scoped, "a:read")
+        self.expect(self.root.patch(f"/v1/keys/{fenced.id}", {"allowedIps": ["192.0.2.7"]}))
+        self.wait_for(fenced, "ip_not_allowed")
+        obstacle = self.far.data / "restrictions"
+        obstacle.mkdir()
+        self.restore()
+        self.wait_for(self.key(home), "valid")
+        self.assertIn("restrictions_not_stored", self.far.log_tail())
+        obstacle.rmdir()
+        eventually(obstacle.is_file, 20, "a second attempt to store them")
+        self.set_scopes(scoped, "a:read", "a:write")
+        self.act(later.id, "revoke")
+        self.wait_for(later, "revoked")
+        codes = ["revoked", "suspended", "revoked", "insufficient_scope", "ip_not_allowed"]
+        codes += ["revoked", "valid"]
+        self.assertEqual([self.at_edge(key, scopes=["a:write"]) for key in keys], codes)
+        self.assertIn("restrictions_kept", self.far.log_tail())
+        self.far.crash()
+        self.assertEqual([self.at_edge(key, scopes=["a:write"]) for key in keys], codes)
+        self.assertEqual(self.at_edge(scoped, scopes=["a:read"]), "valid")
+        self.assertIn("keeps restrictions", self.cli("edges", "list", "-o", "table"))
+        self.assertIn("accept-history", self.run_command("doctor").stdout)
+        self.assertNotIn(b"ada-lovelace", (self.far.data / "restrictions").read_bytes())
+
+        self.assertEqual(set(self.compare("--revoke", "--yes")), {key.id for key in keys[:5]})
+        self.assertEqual([self.code(key.token, scopes=["a:write"]) for key in keys], codes)
+        self.assertEqual(self.compare(), {})
+        self.far.stop()
+        self.assert_damage_is_refused(self.far.data / "restrictions")
+
+    def test_only_an_acceptance_ends_them_even_if_the_new_history_is_longer(self):
+        home = self.workspace()
+        key = self.key(home)
+        self.cli("edges", "accept-history", "--yes")
+        self.back_up(home)
+        self.act(key.id, "suspend")
+        self.wait_for(key, "suspended")
+        self.wire.cut()
+        self.restore()
+        for number in range(12):
+            self.expect(self.root.patch(f"/v1/keys/{key.id}", {"name": f"name {number}"}))
+        self.wire.mend()
+        eventually(self.keeps_restrictions, 20, "a marked edge")
+        self.expect(self.root.patch("/v1/workspaces/system", {"name": "Renamed"}))
+        self.wait_for(self.key(home), "valid")
+        self.assertEqual(self.at_edge(key), "suspended")
+        bound = self.admin(["*"], resource={"kind": "workspace", "id": home})
+        for caller in (bound, self.admin(["keys:write"])):
+            self.problem(self.server.client(caller.token).post("/v1/edges:accept-history", {}), 403)
+        self.cli("edges", "accept-history", "--yes")
+        self.wait_for(key, "valid")
+        self.assertFalse(self.keeps_restrictions() or (self.far.data / "restrictions").exists())
+        self.cli("audit", "verify", "--data", self.server.data)

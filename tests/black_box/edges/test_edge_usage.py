@@ -7,13 +7,14 @@ import threading
 import time
 
 from harness.cases import away_from_midnight, usage_counts
-from harness.cluster import QUICK_ELECTION
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.disks import leave_free, small_disk
-from harness.light_edge import LightEdge, make_group
+from harness.light_edge import LightEdge, make_group, short_leases
 from harness.program import eventually
+from harness.recorded import wait_until_recorded
 
-from edges.reports import OFTEN, RARELY, UNREPORTED, ReportCase, spooled, wait_until_reported
+from edges.reports import OFTEN, RARELY, UNREPORTED, ReportCase, spooled
 
 EACH = ("--usage-detail", "each")
 
@@ -67,10 +68,8 @@ class UsageCase(ReportCase):
         return sent
 
     def assert_counted(self, edge, valid):
-        self.used(self.customer.id, {"valid": valid}, 40)
-        wait_until_reported(edge)
-        self.assertEqual(self.usage(self.customer.id), {"valid": valid})
-        eventually(lambda: not spooled(edge), what="the removal of the reports")
+        self.used(self.customer.id, {"valid": valid})
+        self.assertEqual(spooled(edge), [])
 
 
 class Reports(UsageCase):
@@ -125,14 +124,14 @@ class Reports(UsageCase):
 
     def assert_delivered_after_a_start(self, edge, expected):
         edge.start()
-        self.used(self.customer.id, expected, 40)
+        self.used(self.customer.id, expected)
 
     def test_reports_whose_answers_were_lost_count_once_after_both_sides_crash(self):
         way = self.link()
         edge = self.edge(self.shop, *OFTEN, upstreams=way)
         way.cut(answers_only=True)
         self.spool(edge)
-        self.used(self.customer.id, {"valid": 1})
+        eventually(lambda: self.usage(self.customer.id) == {"valid": 1}, what="the first report")
         for _ in range(3):
             self.spool(edge)
         self.assertEqual(edge.metric(UNREPORTED), 4)
@@ -163,15 +162,6 @@ class Reports(UsageCase):
         self.assertIn("reports_left checks=3", edge.log_tail())
         edge.upstreams = [self.server]
         self.assert_delivered_after_a_start(edge, {"valid": 3})
-
-    def test_a_forgotten_edge_still_has_its_reports_counted(self):
-        edge = self.cut_off_edge()
-        self.spool(edge)
-        path = f"/v1/edges/{self.run_of(self.shop)['id']}"
-        eventually(lambda: self.root.delete(path).status < 300, 20, "a forgotten edge")
-        self.spool(edge)
-        self.way.mend()
-        self.assert_counted(edge, 2)
 
     def test_checks_count_after_their_workspace_has_left_the_group(self):
         edge = self.edge(self.shop, *RARELY)
@@ -240,24 +230,6 @@ class Spool(UsageCase):
         way.mend()
         self.assert_counted(edge.start(), 6)
 
-    def test_a_late_report_brings_no_erased_address_back(self):
-        self.customer = self.key(self.slug, owner="ana")
-        edge = self.cut_off_edge(*EACH)
-        self.spool(edge, ip="192.0.2.7")
-        (file,) = spooled(edge)
-        self.assertEqual([path.stat().st_mode & 0o77 for path in (file, file.parent)], [0, 0])
-        self.act(self.customer.id, "revoke")
-        self.assertLess(self.root.post("/v1/erasures", {"owner": "ana"}).status, 300)
-        self.way.mend()
-        eventually(self.rows, 40, "the report")
-        self.assertNotIn("192.0.2.7", str(self.rows()))
-
-        def has_later_address():
-            self.check(edge, ip="192.0.2.8")
-            return "192.0.2.8" in str(self.rows())
-
-        eventually(has_later_address)
-
     def test_a_ledger_that_went_back_in_time_counts_the_reports_that_it_never_got(self):
         way, copy = self.link(), self.server.directory / "copy"
         with self.server.paused():
@@ -277,8 +249,39 @@ class Spool(UsageCase):
         self.assert_counted(edge, 4)
 
 
+class AfterTheLease(UsageCase):
+    election = short_leases("forgetting an edge, and an erasure, wait out its lease")
+
+    def test_a_forgotten_edge_still_has_its_reports_counted(self):
+        edge = self.cut_off_edge()
+        self.spool(edge)
+        path = f"/v1/edges/{self.run_of(self.shop)['id']}"
+        eventually(lambda: self.root.delete(path).status < 300, 20, "a forgotten edge")
+        self.spool(edge)
+        self.way.mend()
+        self.assert_counted(edge, 2)
+
+    def test_a_late_report_brings_no_erased_address_back(self):
+        self.customer = self.key(self.slug, owner="ana")
+        edge = self.cut_off_edge(*EACH)
+        self.spool(edge, ip="192.0.2.7")
+        (file,) = spooled(edge)
+        self.assertEqual([path.stat().st_mode & 0o77 for path in (file, file.parent)], [0, 0])
+        self.act(self.customer.id, "revoke")
+        self.assertLess(self.root.post("/v1/erasures", {"owner": "ana"}).status, 300)
+        self.way.mend()
+        eventually(self.rows, 40, "the report")
+        self.assertNotIn("192.0.2.7", str(self.rows()))
+
+        def has_later_address():
+            self.check(edge, ip="192.0.2.8")
+            return "192.0.2.8" in str(self.rows())
+
+        eventually(has_later_address)
+
+
 class Leaders(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits for the election after a leader is killed")
 
     def test_every_check_counts_once_while_leaders_are_killed(self):
         self.cluster.wait_for_format(4)
@@ -296,8 +299,7 @@ class Leaders(ClusterCase):
                 self.cluster.wait_for_leader(other_than=leader)
                 leader.start()
             wait_for_more(answered)
-        wait_until_reported(edge)
-        self.cluster.wait_until_applied()
+        wait_until_recorded(self.cluster, edge)
         for node in self.cluster.nodes:
             usage = self.expect(node.patient_root().get(f"/v1/keys/{key.id}/usage"))
             self.assertEqual(usage_counts(usage), {"valid": len(answered)})

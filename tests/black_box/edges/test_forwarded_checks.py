@@ -10,8 +10,9 @@ import socket
 import threading
 
 from harness.client import RawConnection
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import SHORT_LEASES, LightEdge, make_group
+from harness.light_edge import LightEdge, make_group, short_leases
 from harness.program import eventually, run_program
 
 from edges.test_edge_limits import LimitsCase, check, send
@@ -57,9 +58,7 @@ def batch(number, keys=(), withdrawn=(), repeat=False):
     return body
 
 
-class OneVoter(LimitsCase):
-    election = SHORT_LEASES
-
+class OneVoterCase(LimitsCase):
     def setUp(self):
         (self.far,) = self.fleet(1)
         self.paid = self.key(self.home, quota=EXACT)
@@ -79,6 +78,15 @@ class OneVoter(LimitsCase):
         self.expect_cost(1)
         return connection
 
+    def post(self, body, edge=None):
+        """Returns the seq of the batch's event."""
+        answer = self.post_as(edge or self.far, "/v1/edge/check", body)
+        self.assertEqual(answer.status, 200, answer)
+        low, high = answer.body[2:4]
+        return low if low < 128 else low - 128 + (high << 7)
+
+
+class OneVoter(OneVoterCase):
     def test_a_caller_that_has_left_pays_nothing_and_neither_does_its_account(self):
         account = self.account(quota=EXACT)
         self.paid = self.key(self.home, quota=EXACT, account=account)
@@ -111,15 +119,6 @@ class OneVoter(LimitsCase):
         eventually(lambda: self.far.metric("keyledger_http_abandoned_total"))
         self.far.stop()
         self.expect_cost(1)
-
-    def test_a_cut_off_edge_sends_nothing_and_refunds_what_it_refused(self):
-        waiting = self.lose_answer()
-        self.far.wait_until_stale()
-        self.problem(check(self.far, self.paid), 503, "unavailable")
-        self.problem(waiting.answer(), 503, "outcome_unknown")
-        self.expect_cost(1)
-        self.line.mend()
-        self.expect_cost(0)
 
     def test_a_later_run_refunds_what_a_killed_edge_left_open(self):
         file = self.far.data / "unsettled"
@@ -157,13 +156,6 @@ class OneVoter(LimitsCase):
         self.restart()
         self.assertEqual((self.usage(free.id), self.usage(self.paid.id)), ({"valid": 2}, {}))
 
-    def post(self, body, edge=None):
-        """Returns the seq of the batch's event."""
-        answer = self.post_as(edge or self.far, "/v1/edge/check", body)
-        self.assertEqual(answer.status, 200, answer)
-        low, high = answer.body[2:4]
-        return low if low < 128 else low - 128 + (high << 7)
-
     def test_repeats_late_copies_and_withdrawals_count_once_even_after_a_crash(self):
         other = self.edge(self.own_group)
         foreign = self.key(self.workspace(), quota=EXACT)
@@ -193,6 +185,19 @@ class OneVoter(LimitsCase):
             body = bytearray(good)
             body[dice.randrange(33, len(body))] = dice.randrange(256)
             self.assertIn(self.post_as(self.far, "/v1/edge/check", bytes(body)).status, (200, 400))
+
+
+class CutOff(OneVoterCase):
+    election = short_leases("it waits until a cut-off edge is stale")
+
+    def test_a_cut_off_edge_sends_nothing_and_refunds_what_it_refused(self):
+        waiting = self.lose_answer()
+        self.far.wait_until_stale()
+        self.problem(check(self.far, self.paid), 503, "unavailable")
+        self.problem(waiting.answer(), 503, "outcome_unknown")
+        self.expect_cost(1)
+        self.line.mend()
+        self.expect_cost(0)
 
 
 class TrafficCase(ClusterCase):
@@ -254,7 +259,7 @@ class StoppedLeaders(TrafficCase):
 
 
 class FailedLeaders(TrafficCase):
-    arguments = ("--election-timeout", "500ms")  # no check may fail with the server's default
+    arguments = quick_election("no check may fail in an election with the server's default", 0.5)
 
     def test_a_killed_leader_bills_nothing_twice(self):
         with self.traffic(self.leader):

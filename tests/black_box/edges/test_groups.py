@@ -5,7 +5,7 @@ import json
 
 from audit.auditor import run_script
 from harness.cases import LedgerCase, MovedClockCase, numbers
-from harness.light_edge import SHORT_LEASES, EdgeCase
+from harness.light_edge import EdgeCase, short_leases
 from harness.moved_clock import HOUR
 from harness.program import eventually, run_program
 from storage.backups import BackupCase
@@ -14,8 +14,6 @@ GROUPS = "/v1/edge-groups"
 
 
 class GroupCase(EdgeCase):
-    election = SHORT_LEASES
-
     def setUp(self):
         self.home = self.workspace()
 
@@ -108,6 +106,10 @@ class Groups(GroupCase):
                 answer = client.post(f"/v1/edge/{route}", {}, headers={"Keyledger-Edge": signature})
                 self.problem(answer, 401)
 
+
+class Removal(GroupCase):
+    election = short_leases("the removal waits out the leases of the group's edges")
+
     def test_removing_a_group_ends_the_runs_of_its_edges(self):
         key, group = self.key(self.home), self.group(self.home)
         edge = self.edge(group, "--edge-name", "us-1")
@@ -120,7 +122,7 @@ class Groups(GroupCase):
         self.assertEqual((gap["data"]["node"], stop["data"]["clean"]), (listed["id"], False))
 
 
-class Leaks(GroupCase):
+class LeakCase(GroupCase):
     def report(self, token, **scanner):
         client = self.server.client(self.admin(["keys:verify"], **scanner).token)
         answer = client.post("/v1/leaks", {"items": [{"token": f"TOKEN={token}"}]})
@@ -130,18 +132,8 @@ class Leaks(GroupCase):
     def rotate(self, group):
         return self.expect(self.root.post(f"{GROUPS}/{group.id}:rotate", {}))["token"]
 
-    def test_a_reported_token_stops_its_edges_until_they_get_a_new_one(self):
-        key, group = self.key(self.home), self.group(self.home)
-        edge, bound = self.edge(group), {"kind": "workspace", "id": self.home}
-        self.assertEqual(self.report(group.token, resource=bound), ("unknown", None))
-        for result in ("revoked", "already_revoked"):
-            self.assertEqual(self.report(group.token), (result, group.id))
-        edge.wait_until_stale()
-        edge.token_file.write_text(self.rotate(group))
-        self.assertFalse(self.is_accepted(group.token))
-        edge.wait_until_ready()
-        self.assertTrue(self.verify(key.token, edge.client())["valid"])
 
+class Leaks(LeakCase):
     def test_a_replaced_token_ends_alone_and_a_holder_can_end_the_current_one(self):
         group = self.group(self.home)
         current = self.rotate(group)
@@ -161,7 +153,24 @@ class Leaks(GroupCase):
             self.assertEqual((found["edgeGroupId"], found["tokenStatus"]), (group.id, state))
 
 
+class ReportedTokens(LeakCase):
+    election = short_leases("it waits until an edge with a leaked token is stale")
+
+    def test_a_reported_token_stops_its_edges_until_they_get_a_new_one(self):
+        key, group = self.key(self.home), self.group(self.home)
+        edge, bound = self.edge(group), {"kind": "workspace", "id": self.home}
+        self.assertEqual(self.report(group.token, resource=bound), ("unknown", None))
+        for result in ("revoked", "already_revoked"):
+            self.assertEqual(self.report(group.token), (result, group.id))
+        edge.wait_until_stale()
+        edge.token_file.write_text(self.rotate(group))
+        self.assertFalse(self.is_accepted(group.token))
+        edge.wait_until_ready()
+        self.assertTrue(self.verify(key.token, edge.client())["valid"])
+
+
 class Erasures(GroupCase):
+    election = short_leases("an erasure waits out the leases of absent edges")
     arguments = ("--snapshot-every-events", "1")
 
     def test_an_erasure_waits_only_for_running_edges_that_had_the_value(self):

@@ -1,18 +1,15 @@
 """Leased units survive outages and changes, and come back after a crash."""
 
-from harness.light_edge import SHORT_LEASES
+from harness.light_edge import short_leases
 from harness.program import eventually, in_threads
 from harness.terminal import TerminalCase
 
-from edges.reports import wait_until_reported
 from edges.test_edge_limits import LimitsCase, check, drain, send
 
 MONTHLY = {"limit": 10_000, "window": "month", "lease": True}
 
 
-class LostUnits(LimitsCase, TerminalCase):
-    election = SHORT_LEASES
-
+class LeasedCase(LimitsCase, TerminalCase):
     def leases(self, payer):
         items = self.expect(self.root.get(f"/v1/keys/{payer}/leases"))["items"]
         return [(item["state"], item["used"], item["unused"]) for item in items]
@@ -38,20 +35,22 @@ class LostUnits(LimitsCase, TerminalCase):
         answer = send(self.server, "POST", path, {}, token=self.server.root_token)
         return self.expect(answer)["reclaimed"]
 
+
+class LostUnits(LeasedCase):
     def test_what_a_crash_lost_comes_back_once_and_a_newer_lease_stays(self):
         (edge,) = self.fleet(1)
         account = self.account(quota=MONTHLY)
         key, leaver = (self.key(self.home, account=account) for _ in range(2))
         self.lease(edge, key, account)
         check(edge, leaver, cost=30)
-        wait_until_reported(edge)
+        self.wait_until_recorded()
         self.expect(self.root.patch(f"/v1/keys/{leaver.id}", {"account": None}))
         self.assertEqual(self.reclaim(account), 0)
         edge.kill()
         edge.start()
         self.lease(edge, key, account)
         check(edge, key, cost=20)
-        wait_until_reported(edge)
+        self.wait_until_recorded()
         self.assertEqual(self.leases(account), [("lost", 30, 70), ("held", 20, 80)])
         self.assertEqual(self.many("keys", "leases", account)[0]["unused"], 70)
         self.assertEqual(sorted(in_threads(4, lambda _: self.reclaim(account))), [0, 0, 0, 70])
@@ -103,6 +102,10 @@ class LostUnits(LimitsCase, TerminalCase):
         self.restart()
         self.assertEqual([self.left(key.id) for key in keys], [10_000 - 120] * 4)
         self.assertEqual([self.leases(key.id) for key in keys], [[]] * 4)
+
+
+class Stale(LeasedCase):
+    election = short_leases("it waits until a cut-off edge is stale")
 
     def test_a_stale_edge_spends_what_it_holds(self):
         (edge,) = self.fleet(1, onStale="serve")

@@ -3,9 +3,9 @@
 import itertools
 import pathlib
 
-from harness.cluster import QUICK_ELECTION, patient
+from harness.cluster import patient, quick_election
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import SHORT_LEASES, LightEdge, make_group
+from harness.light_edge import LightEdge, make_group
 from harness.program import eventually, in_threads
 
 from edges.test_edge_limits import LimitsCase, check, daily, drain, send
@@ -135,14 +135,12 @@ class LightEdges(LightEdgeCase):
 
 
 class CutOffEdges(LightEdgeCase):
-    election = SHORT_LEASES
-
     def test_a_cut_off_edge_spends_one_overdraft_however_often_it_restarts(self):
         self.begin(**STALE_FOR)
         key, spent = (self.key(self.home, quota=monthly(n, 10)) for n in (1000, 3))
         edge = self.start_edge()
         self.assertEqual(drain(edge, spent), 3)
-        eventually(lambda: edge.metric("keyledger_edge_unreported_checks") == 0)
+        self.wait_until_recorded()
         self.line.cut()
         self.assertTrue(check(edge, key, cost=4).json["valid"])
         reports = pathlib.Path(edge.data, "reports")
@@ -194,7 +192,7 @@ class CutOffEdges(LightEdgeCase):
 
 
 class InCluster(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits for an election after the loss of a majority")
     edges = 1
 
     def test_all_kinds_of_node_share_a_quota_and_serve_without_a_leader(self):

@@ -8,7 +8,7 @@ import threading
 
 from harness.program import eventually
 
-from edges.reports import OFTEN, ReportCase, wait_until_reported
+from edges.reports import OFTEN, ReportCase
 
 
 class NarrowProxy(socketserver.StreamRequestHandler):
@@ -53,7 +53,6 @@ class Pieces(ReportCase):
         eventually(lambda: self.lag() > 1500, 20, "a growing lag")
         self.assertRegex(edge.log_tail(), r"reports_delayed .*413.* bytes=3\d{3}")
         proxy.bytes_max = 2000
-        self.used(self.customer.id, {code: 1, "valid": 1}, 20)
-        wait_until_reported(edge)
+        self.used(self.customer.id, {code: 1, "valid": 1})
         eventually(lambda: self.lag() < 1500, 20, "no lag")
         self.assertEqual(self.expect(self.root.get("/v1/events?type=UsageGap"))["items"], [])

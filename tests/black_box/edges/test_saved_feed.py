@@ -8,16 +8,19 @@ import time
 
 from harness.budget import budget
 from harness.cases import rfc3339, wait_past
+from harness.light_edge import short_leases
 from harness.moved_clock import clock_off_by
 from harness.program import eventually, run_program
 from retention.erased_data import PATH, finished
 
-from edges.reports import OFTEN, ReportCase, spooled, wait_until_reported
+from edges.reports import OFTEN, ReportCase, spooled
 
 OTHER_LEDGER = "sum.golang.org+033de0ae+Ac4zctda0e5eza+HJyk9SxEdh+s3Ux18htTTAD8OuAn8"
 
 
 class SavedFeedCase(ReportCase):
+    election = short_leases("the tests are about edges whose leases have ended")
+
     def setUp(self):
         super().setUp()
         self.set_stale_for("1h")
@@ -169,7 +172,7 @@ class TheFile(SavedFeedCase):
         with self.outage():
             new = self.far_edge("--feed-copy", self.copy).start()
             self.assertEqual(self.code_at(new), "valid")
-        self.used(self.customer.id, {"valid": 1}, 20)
+        self.used(self.customer.id, {"valid": 1})
         self.assertNotRegex(new.log_tail(), "reports_delayed .*answered 409")
         self.assertEqual(self.gaps(), [])
         self.set_stale_for(None)
@@ -336,7 +339,6 @@ class UnknownRuns(SavedFeedCase):
             body = {"workspaces": [self.slug, self.workspace()]}
             self.expect(self.root.patch(f"/v1/edge-groups/{self.shop.id}", body))
         later = self.check_until_current(edge)
-        wait_until_reported(edge)
         self.used(self.customer.id, {"valid": 3 + later})
         for (earliest, latest), row in zip(times, self.rows(), strict=False):
             self.assertTrue(earliest <= row["first"] <= latest, (earliest, row, latest))
@@ -360,6 +362,6 @@ class UnknownRuns(SavedFeedCase):
         self.assertEqual(restored.returncode, 0, restored)
         server.start()
         self.connect()
-        wait_until_reported(edge.start())
+        edge.start()
         self.used(self.customer.id, {"valid": 1})
         self.assertLess(self.rows()[0]["first"], latest)

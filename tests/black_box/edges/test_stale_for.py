@@ -3,9 +3,9 @@
 import time
 
 from harness.cases import seconds_of, wait_past
-from harness.cluster import QUICK_ELECTION, QUICK_LEASE_SECONDS
+from harness.cluster import QUICK_LEASE_SECONDS, quick_election
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import SHORT_LEASES, EdgeCase
+from harness.light_edge import EdgeCase, short_leases
 from harness.program import eventually, run_program
 
 BY = "X-Ledger-Effective-By"
@@ -16,8 +16,6 @@ def check(node, key, caller=None):
 
 
 class StoppedEdges(EdgeCase):
-    election = SHORT_LEASES
-
     def test_a_revocation_names_a_stopped_edge_that_could_start_from_disk(self):
         slug = self.workspace(onStale="serve", staleFor="1m")
         key = self.key(slug)
@@ -27,9 +25,7 @@ class StoppedEdges(EdgeCase):
         self.assertLessEqual(node["until"], answer.header(BY))
 
 
-class AtLightEdges(EdgeCase):
-    election = SHORT_LEASES
-
+class StaleForCase(EdgeCase):
     def change(self, slug, **fields):
         return self.root.patch(f"/v1/workspaces/{slug}", fields)
 
@@ -37,6 +33,8 @@ class AtLightEdges(EdgeCase):
         answer = self.root.post(f"/v1/keys/{key.id}:revoke", {})
         return answer.header(BY), [node["until"] for node in answer.json.get("staleNodes", [])]
 
+
+class AtLightEdges(StaleForCase):
     def test_the_setting_is_checked_stored_and_shown(self):
         slug = self.workspace()
         for wrong in ("0s", "31d", "soon", 5):
@@ -55,6 +53,10 @@ class AtLightEdges(EdgeCase):
         self.restart()
         self.assertEqual(self.root.get(f"/v1/workspaces/{slug}").json["staleFor"], "15m")
         self.assertNotIn("staleFor", self.expect(self.change(slug, staleFor=None)))
+
+
+class AtCutOffEdges(StaleForCase):
+    election = short_leases("it waits until a cut-off edge is stale")
 
     def test_an_edge_goes_by_the_limit_that_it_saw_and_revocations_say_so(self):
         slugs = [self.workspace(onStale="serve", staleFor=limit) for limit in ("3s", "1h", None)]
@@ -85,7 +87,7 @@ class AtLightEdges(EdgeCase):
 
 
 class AtMembers(ClusterCase):
-    arguments = QUICK_ELECTION
+    arguments = quick_election("it waits until a cut-off edge is stale")
     voters, edges = 1, 1
 
     def test_a_full_edge_refuses_after_the_limit_and_after_a_restart(self):

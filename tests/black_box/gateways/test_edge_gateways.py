@@ -1,5 +1,6 @@
 """All tests of the gateway recipes again, with a light edge as the server that they ask."""
 
+from harness.cluster import STEADY_ELECTION
 from harness.light_edge import LightEdge, make_group
 
 from gateways import test_gateways
@@ -10,6 +11,8 @@ def setUpModule():
 
 
 class AtLightEdge:
+    election = STEADY_ELECTION
+
     @classmethod
     def start_checker(cls):
         workspaces, disclosed = ["hostreach", "horneross"], ["name", "owner", "metadata"]

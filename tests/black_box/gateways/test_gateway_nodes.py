@@ -7,7 +7,7 @@ import unittest.mock
 from harness.cases import LedgerCase
 from harness.client import Client
 from harness.failing_nodes import FailingNodes, assert_billed
-from harness.light_edge import LightEdge, Link, make_group
+from harness.light_edge import LightEdge, Link, make_group, short_leases
 from harness.program import ROOT, eventually
 
 from gateways import envoy_gateway, gateways, istio, test_gateways
@@ -39,6 +39,7 @@ class SeveralNodes(LedgerCase):
     """All gateways run side by side, so that their timeouts pass together."""
 
     arguments = ("--trusted-proxies", "127.0.0.1/32")
+    election = short_leases("the tests wait until cut-off edges are stale")
 
     @classmethod
     def setUpClass(cls):

@@ -7,7 +7,7 @@ import ssl
 import textwrap
 
 from harness.certificates import Certificates
-from harness.cluster import QUICK_ELECTION
+from harness.cluster import quick_election
 from harness.failing_nodes import assert_billed
 from harness.light_edge import EdgeCase
 from harness.program import ROOT, free_port
@@ -49,9 +49,7 @@ def allowing_escapes() -> dict[type, dict[str, str]]:
     }
 
 
-class Recipes(EdgeCase):
-    election = QUICK_ELECTION
-
+class RecipeCase(EdgeCase):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
@@ -59,6 +57,8 @@ class Recipes(EdgeCase):
         changed = cls.root.patch("/v1/workspaces/hostreach", {"onStale": "serve"})
         assert changed.status == 200, changed
 
+
+class Recipes(RecipeCase):
     def test_a_real_application_works_through_both(self) -> None:
         app = self.enterContext(contextlib.closing(RealApp()))
         certificates = Certificates(self.server.directory, "ours")
@@ -81,6 +81,10 @@ class Recipes(EdgeCase):
             with self.subTest(name):
                 run.result()
         self.assertNotIn(None, app.key_ids)
+
+
+class StaleAnswers(RecipeCase):
+    election = quick_election("it waits until a cut-off edge is stale")
 
     def test_a_stale_answer_is_the_last_resort(self) -> None:
         app = self.enterContext(contextlib.closing(gateways.App()))

@@ -12,7 +12,8 @@ import zlib
 
 from harness.client import RawConnection
 from harness.moved_clock import DAY, QUIET_MOMENT, ServerClock
-from harness.program import PATIENCE, DevServer, Server, eventually
+from harness.program import PATIENCE, DevServer, Server
+from harness.recorded import wait_until_recorded
 
 ALPHABET = string.digits + string.ascii_uppercase + string.ascii_lowercase
 OUTCOMES = (
@@ -117,6 +118,7 @@ class LedgerCase(unittest.TestCase):
     profile = None  # of a throw-away ledger, which then has that workspace alone
     format = None  # for `init --format`, only in tests about formats; not with `profile`
     server = None
+    edges = ()  # see EdgeCase
     clock = None  # see MovedClockCase
     maxDiff = None
 
@@ -247,18 +249,13 @@ class LedgerCase(unittest.TestCase):
     def usage(self, key_id, query=""):
         return usage_counts(self.expect(self.root.get(f"/v1/keys/{key_id}/usage{query}")))
 
-    def used(self, key_id, expected, deadline=5):
-        """Waits until the key's usage is what is expected."""
-        seen = []
+    def wait_until_recorded(self):
+        wait_until_recorded(self.server, *self.edges)
 
-        def same():
-            seen[:] = [self.usage(key_id)]
-            return seen[0] == expected
-
-        try:
-            eventually(same, deadline)
-        except AssertionError:
-            self.assertEqual(seen[0], expected)
+    def used(self, key_id, expected):
+        """Asserts the key's usage, once all checks so far are recorded."""
+        self.wait_until_recorded()
+        self.assertEqual(self.usage(key_id), expected)
 
 
 class MovedClockCase(LedgerCase):

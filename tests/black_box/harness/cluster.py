@@ -1,7 +1,8 @@
 """Several nodes of one ledger, each a server of its own, on loopback."""
 
 from harness.client import Client
-from harness.program import PATIENCE, Server, eventually, free_port
+from harness.faulty_host import Host
+from harness.program import PATIENCE, HarnessError, Server, eventually, free_port
 
 # The server counts election timeouts in real time, so they can't stretch as a Deadline does.
 # Sanitized programs get twice as long: the setting ends at 10 s, and so does a wait for a leader.
@@ -9,18 +10,23 @@ STRETCH = min(PATIENCE, 2)
 LEASE_TIMEOUTS = 4  # a read lease lasts so many election timeouts
 
 
-def election_timeout(seconds):
-    return ("--election-timeout", f"{seconds * 1000:.0f}ms")
-
-
 # The default, with which a busy machine causes no election and ends no read lease. A lone voter
 # leads at once, and a node that stops hands over and returns its lease, so neither waits for it.
 STEADY_SECONDS = 5 * STRETCH
-STEADY_ELECTION = election_timeout(STEADY_SECONDS)
-# For tests that wait for an election, the end of a lease, or a node to count as gone.
+STEADY_ELECTION = ("--election-timeout", f"{STEADY_SECONDS * 1000:.0f}ms")
 QUICK_SECONDS = 1 * STRETCH
-QUICK_ELECTION = election_timeout(QUICK_SECONDS)
 QUICK_LEASE_SECONDS = LEASE_TIMEOUTS * QUICK_SECONDS
+
+
+def quick_election(reason, seconds=QUICK_SECONDS):
+    """The flags for a short election timeout, which only a test about timing may have.
+
+    `reason` says what the test waits for: an election, the end of a lease, or a node to count as
+    gone. Each of these can then come at any moment on a busy machine.
+    """
+    if not isinstance(reason, str) or len(reason.split()) < 3:
+        raise HarnessError(f"a short election timeout needs a reason in words, not {reason!r}")
+    return ("--election-timeout", f"{seconds * 1000:.0f}ms")
 
 
 def settled(request, *arguments):
@@ -84,12 +90,12 @@ class Node(Server):
         self.peer = f"127.0.0.1:{free_port()}"
         self.arguments[self.arguments.index("--peer-listen") + 1] = self.peer
 
-    def hurry(self):
+    def hurry(self, reason):
         """From its next start on it has the quick timeout. It must then be without other nodes.
 
         After a recovery or a restore, a revocation waits out the leases of the former nodes.
         """
-        self.arguments[self.arguments.index("--election-timeout") + 1] = QUICK_ELECTION[1]
+        self.arguments[self.arguments.index("--election-timeout") + 1] = quick_election(reason)[1]
 
     def root(self):
         return self.client(self.root_token)
@@ -198,3 +204,13 @@ class Cluster:
     def close(self):
         for node in self.nodes:
             node.close()
+
+
+class HostedCluster(Cluster):
+    """Each node has a `host_below`, whose disk and clock a test can spoil."""
+
+    def make_node(self) -> Node:
+        node = super().make_node()
+        node.host_below = Host(node.directory)
+        node.environment = node.host_below.environment
+        return node

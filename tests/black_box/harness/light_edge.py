@@ -9,12 +9,15 @@ import threading
 import time
 
 from harness.cases import LedgerCase, logs_on_failure, numbers
-from harness.cluster import STEADY_ELECTION, STRETCH, election_timeout, patient
+from harness.cluster import STEADY_ELECTION, STRETCH, patient, quick_election
 from harness.program import HarnessError, Server, eventually
 
 Group = collections.namedtuple("Group", "id name token key")
-# Leases of 2 s, as by the server's default, for tests that wait until one ends.
-SHORT_LEASES = election_timeout(0.5 * STRETCH)
+
+
+def short_leases(reason):
+    """The flags for leases of 2 s, as by the server's default. See `quick_election`."""
+    return quick_election(reason, 0.5 * STRETCH)
 
 
 def make_group(server, name, workspaces, disclose=(), root_token=None):
@@ -32,8 +35,16 @@ def url_of(upstream):
     return upstream if isinstance(upstream, str) else f"http://{upstream.host}:{upstream.port}"
 
 
+def demand_chosen_leases(upstream):
+    """The server's own default is a short lease, which a busy machine can end."""
+    if isinstance(upstream, Server) and "--election-timeout" not in upstream.arguments:
+        raise HarnessError("a light edge's server needs STEADY_ELECTION, or short_leases(reason)")
+
+
 class LightEdge(Server):
     """`upstreams` is a server, a Link, a URL, or a list of them. start() waits for a lease."""
+
+    is_light_edge = True
 
     def __init__(self, upstreams, group, *flags, environment=None):
         super().__init__(flags, environment=environment)
@@ -50,6 +61,13 @@ class LightEdge(Server):
             *("--upstream-token-file", self.token_file, "--upstream-key", self.group.key),
             *self.arguments,
         ]
+
+    def spawn(self, *arguments, **named):
+        # Subclasses run released programs, beside servers that are set up as their users' were.
+        if type(self) is LightEdge:
+            for upstream in self.upstreams:
+                demand_chosen_leases(upstream.upstream if isinstance(upstream, Link) else upstream)
+        return super().spawn(*arguments, **named)
 
     def get(self, path):
         with contextlib.closing(self.client()) as client:

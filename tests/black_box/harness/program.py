@@ -275,6 +275,7 @@ class Server:
     """One ledger directory, and the server that is, or is not, running on it."""
 
     binary = BINARY
+    is_light_edge = False
     process_options = {}  # noqa: RUF012
 
     def __init__(self, arguments=(), config=None, environment=None):

@@ -5,7 +5,6 @@ import random
 from harness.budget import SEED
 from harness.cases import MovedClockCase
 from harness.moved_clock import DAY, HOUR
-from harness.program import eventually
 from harness.terminal import TerminalCase
 
 STATUSES = ("active", "suspended", "expired", "revoked", "pending")
@@ -57,9 +56,8 @@ class KeyHealth(MovedClockCase, TerminalCase):
     def check(self, key, code="valid", **fields):
         """Makes a check that is later than all before it, and waits until it is recorded."""
         self.clock.move(1)
-        before = self.usage(key.id)[code]
         self.assertEqual(self.code(key.token, durable=True, **fields), code)
-        eventually(lambda: self.usage(key.id)[code] > before)
+        self.wait_until_recorded()
 
     def one_of_each(self):
         fields = {
@@ -169,7 +167,7 @@ class KeyHealth(MovedClockCase, TerminalCase):
                 self.act(account if action == "credit" else key.id, action, body)
             else:
                 self.clock.move(HOUR)
-            eventually(lambda key=key: self.usage(key.id)["quota_exceeded"] == 1)
+            self.wait_until_recorded()
             with self.subTest(action):
                 self.assertEqual(self.health(key.id)["state"], "ok")
                 self.assertEqual(self.ids("refused=true"), [])

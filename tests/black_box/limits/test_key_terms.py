@@ -108,7 +108,7 @@ class KeyTerms(TermsCase, EdgeCase):
         link.reset()
         self.assertEqual(self.allowed(key, 20, client=client), 20)
         del link.verify_request
-        self.used(key.id, {"valid": 20}, deadline=20)
+        self.used(key.id, {"valid": 20})
         self.assertEqual(self.remaining(one), 1000)
 
     def started_edge(self, link: Any = None) -> Any:

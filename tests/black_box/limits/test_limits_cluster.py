@@ -11,7 +11,7 @@ import time
 
 from harness.budget import budget
 from harness.cases import Key, seconds_of, wait_past
-from harness.cluster import QUICK_ELECTION, Cluster, Node, patient
+from harness.cluster import Cluster, Node, patient, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.moved_clock import DAY, HOUR, QUIET_MOMENT, MovedClock
 from harness.program import PATIENCE, Deadline, eventually, in_threads
@@ -25,9 +25,9 @@ LEASED_UNITS = budget(1000, 2000)  # no smaller quota is leased
 
 
 class ZonedCluster(Cluster):
-    def __init__(self, zones):
+    def __init__(self, zones, arguments):
         self.zones = zones
-        super().__init__(arguments=QUICK_ELECTION)
+        super().__init__(arguments=arguments)
 
     def make_node(self):
         node = super().make_node()
@@ -102,13 +102,13 @@ class Load:
         )
 
 
-class UnderLoad(ClusterCase):
+class LoadCase(ClusterCase):
     @classmethod
     def setUpClass(cls):
         directory = cls.enterClassContext(tempfile.TemporaryDirectory())
         cls.clock = MovedClock(directory, QUIET_MOMENT)
         cls.zones = Zones(directory, cls.clock)
-        cls.cluster = ZonedCluster(cls.zones)
+        cls.cluster = ZonedCluster(cls.zones, cls.arguments)
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.wait_for_format(3)
 
@@ -188,35 +188,8 @@ class UnderLoad(ClusterCase):
     def note(self, what, limit, load):
         print(f"\n{what}: limit {limit}: {load}", end=" ", flush=True)
 
-    def test_a_calendar_quota_across_the_end_of_its_window(self):
-        zone, midnight = self.zones.with_midnight_in(HOUR)
-        account = self.account(quota=quota(150, "day", zone))
-        keys = self.keys(2, account=account.id, quota=quota(100, "day", zone))
-        load = self.load_across(midnight, keys)
-        self.use_up(account, load)
-        self.note("calendar quota", "150 a day", f"{load}; at midnight {load.around(midnight)}")
-        days = collections.Counter()
-        for key in (account, *keys):
-            for event in self.events(key, "KeysUsed"):
-                for row in event["data"]["rows"]:
-                    if row["outcome"] == "valid":
-                        days[key.id, seconds_of(row["windowEnd"])] += row["cost"]
-        # A slow machine may not use up the first day.
-        first, second = days.pop((account.id, midnight)), days.pop((account.id, midnight + DAY))
-        self.assertLessEqual(first, 150)
-        self.assertEqual((second, len(load.allowed)), (150, first + second))
-        self.assertLessEqual(max(days.values()), 100)
-        self.assertEqual(sum(days.values()), first + second)
 
-    def test_a_leased_calendar_quota_across_the_end_of_its_window(self):
-        zone, midnight = self.zones.with_midnight_in(HOUR)
-        account = self.account(quota=quota(1000, "day", zone, lease=True))
-        load = self.load_across(midnight, self.keys(2, account=account.id))
-        before, _, after = counts = load.around(midnight)
-        self.note("leased calendar quota", "1000 a day", f"{load}; at midnight {counts}")
-        self.assertLessEqual(max(before, after), 1000)
-        self.assertLessEqual(len(load.allowed), 2 * 1000)
-
+class UnderLoad(LoadCase):
     def test_a_quota_is_exact_beside_a_rate_limit(self):
         (key,) = self.keys(rateLimit={"limit": 100, "window": "1s"}, quota=quota(300, "month"))
         load = Load(self.nodes, [key])
@@ -257,17 +230,6 @@ class UnderLoad(ClusterCase):
         left = sorted(verdict["account"]["quota"]["remaining"] for verdict in load.allowed)
         self.assertEqual((left, self.remaining(account)), (list(range(UNITS)), 0))
 
-    def test_an_accounts_quota_while_the_leader_is_killed(self):
-        account = self.account(quota=quota(UNITS, "month"))
-        keys = self.keys(4, account=account.id, quota=quota(1000))
-        load = Load(self.nodes, keys)
-        load.until_denied(self.kill_leader_when(lambda: len(load.allowed) > UNITS / 5))
-        self.note("account quota, leader killed", UNITS, load)
-        self.assertLessEqual(len(load.allowed), UNITS)
-        self.assertGreaterEqual(len(load.allowed) + len(load.lost), UNITS)
-        self.assertEqual(self.remaining(account), 0)
-        self.assertEqual(sum(1000 - self.remaining(key) for key in keys), UNITS)
-
     def test_an_accounts_leased_quota(self):
         account = self.account(quota=quota(LEASED_UNITS, lease=True))
         load = Load(self.nodes, self.keys(4, account=account.id))
@@ -275,14 +237,6 @@ class UnderLoad(ClusterCase):
         self.note("leased account quota", LEASED_UNITS, load)
         self.assertEqual((len(load.allowed), self.remaining(account)), (LEASED_UNITS, 0))
         self.assertTrue(self.events(account, "QuotaLeased"))
-
-    def test_an_accounts_leased_quota_while_the_leader_is_killed(self):
-        account = self.account(quota=quota(LEASED_UNITS, "month", lease=True))
-        load = Load(self.nodes, self.keys(4, account=account.id))
-        load.until_denied(self.kill_leader_when(lambda: len(load.allowed) > LEASED_UNITS / 4))
-        self.use_up(account, load)
-        self.note("leased account quota, leader killed", LEASED_UNITS, load)
-        self.assertLessEqual(len(load.allowed), LEASED_UNITS)
 
     def test_credits_that_arrive_through_all_nodes_during_the_load(self):
         (key,) = self.keys(quota=quota(1000, lease=True))
@@ -308,6 +262,77 @@ class UnderLoad(ClusterCase):
         load = Load(self.nodes, [key]).until_denied()
         self.note("quota and credits", "100 + 200", load)
         self.assert_spent(load, 300, key)
+
+    def test_a_node_that_joins_without_the_zone_has_the_same_counts(self):
+        zone, midnight = self.zones.with_midnight_in(DAY / 4)
+        account = self.account(quota=quota(50, "day", zone))
+        (key,) = self.keys(account=account.id, quota=quota(10, "day", zone))
+        root = self.nodes[0].patient_root()
+        self.expect(root.post(f"/v1/keys/{key.id}:credit", {"units": 5}))
+        self.expect(root.post(f"/v1/keys/{key.id}:charge", {"cost": 12}))
+        edge = Node(self.cluster.arguments)
+        edge.environment = self.clock.environment
+        self.addCleanup(edge.close)
+        edge.join(self.nodes[0], self.cluster.token, "--edge")
+        self.cluster.wait_until_applied(edge)
+        self.assertEqual(self.code(edge, key.token), "valid")
+        self.addCleanup(root.delete, f"/v1/cluster/nodes/{edge.status()['self']}")
+        self.cluster.wait_until_applied(edge)
+        for one, left in ((key, 2), (account, 37)):
+            shown = self.expect(edge.patient_root().get(f"/v1/keys/{one.id}"))["quota"]
+            self.assertEqual((shown["remaining"], seconds_of(shown["resetsAt"])), (left, midnight))
+
+
+class AcrossElections(LoadCase):
+    arguments = quick_election("a kill, or a restart before midnight, causes an election")
+
+    def test_a_calendar_quota_across_the_end_of_its_window(self):
+        zone, midnight = self.zones.with_midnight_in(HOUR)
+        account = self.account(quota=quota(150, "day", zone))
+        keys = self.keys(2, account=account.id, quota=quota(100, "day", zone))
+        load = self.load_across(midnight, keys)
+        self.use_up(account, load)
+        self.note("calendar quota", "150 a day", f"{load}; at midnight {load.around(midnight)}")
+        days = collections.Counter()
+        for key in (account, *keys):
+            for event in self.events(key, "KeysUsed"):
+                for row in event["data"]["rows"]:
+                    if row["outcome"] == "valid":
+                        days[key.id, seconds_of(row["windowEnd"])] += row["cost"]
+        # A slow machine may not use up the first day.
+        first, second = days.pop((account.id, midnight)), days.pop((account.id, midnight + DAY))
+        self.assertLessEqual(first, 150)
+        self.assertEqual((second, len(load.allowed)), (150, first + second))
+        self.assertLessEqual(max(days.values()), 100)
+        self.assertEqual(sum(days.values()), first + second)
+
+    def test_a_leased_calendar_quota_across_the_end_of_its_window(self):
+        zone, midnight = self.zones.with_midnight_in(HOUR)
+        account = self.account(quota=quota(1000, "day", zone, lease=True))
+        load = self.load_across(midnight, self.keys(2, account=account.id))
+        before, _, after = counts = load.around(midnight)
+        self.note("leased calendar quota", "1000 a day", f"{load}; at midnight {counts}")
+        self.assertLessEqual(max(before, after), 1000)
+        self.assertLessEqual(len(load.allowed), 2 * 1000)
+
+    def test_an_accounts_quota_while_the_leader_is_killed(self):
+        account = self.account(quota=quota(UNITS, "month"))
+        keys = self.keys(4, account=account.id, quota=quota(1000))
+        load = Load(self.nodes, keys)
+        load.until_denied(self.kill_leader_when(lambda: len(load.allowed) > UNITS / 5))
+        self.note("account quota, leader killed", UNITS, load)
+        self.assertLessEqual(len(load.allowed), UNITS)
+        self.assertGreaterEqual(len(load.allowed) + len(load.lost), UNITS)
+        self.assertEqual(self.remaining(account), 0)
+        self.assertEqual(sum(1000 - self.remaining(key) for key in keys), UNITS)
+
+    def test_an_accounts_leased_quota_while_the_leader_is_killed(self):
+        account = self.account(quota=quota(LEASED_UNITS, "month", lease=True))
+        load = Load(self.nodes, self.keys(4, account=account.id))
+        load.until_denied(self.kill_leader_when(lambda: len(load.allowed) > LEASED_UNITS / 4))
+        self.use_up(account, load)
+        self.note("leased account quota, leader killed", LEASED_UNITS, load)
+        self.assertLessEqual(len(load.allowed), LEASED_UNITS)
 
     def test_charges_repeated_through_all_nodes_count_once_while_the_leader_is_killed(self):
         account = self.account(quota=quota(1000, "month"))
@@ -358,22 +383,3 @@ class UnderLoad(ClusterCase):
             self.assertEqual(send(node, "refund", {"cost": 4}, "first")["quota"]["credits"], 9)
             self.assertEqual(send(node, "refund", {"cost": 99}, "rest")["refunded"], 21)
         self.assertEqual(self.remaining(key), 30)
-
-    def test_a_node_that_joins_without_the_zone_has_the_same_counts(self):
-        zone, midnight = self.zones.with_midnight_in(DAY / 4)
-        account = self.account(quota=quota(50, "day", zone))
-        (key,) = self.keys(account=account.id, quota=quota(10, "day", zone))
-        root = self.nodes[0].patient_root()
-        self.expect(root.post(f"/v1/keys/{key.id}:credit", {"units": 5}))
-        self.expect(root.post(f"/v1/keys/{key.id}:charge", {"cost": 12}))
-        edge = Node(self.cluster.arguments)
-        edge.environment = self.clock.environment
-        self.addCleanup(edge.close)
-        edge.join(self.nodes[0], self.cluster.token, "--edge")
-        self.cluster.wait_until_applied(edge)
-        self.assertEqual(self.code(edge, key.token), "valid")
-        self.addCleanup(root.delete, f"/v1/cluster/nodes/{edge.status()['self']}")
-        self.cluster.wait_until_applied(edge)
-        for one, left in ((key, 2), (account, 37)):
-            shown = self.expect(edge.patient_root().get(f"/v1/keys/{one.id}"))["quota"]
-            self.assertEqual((shown["remaining"], seconds_of(shown["resetsAt"])), (left, midnight))

@@ -5,7 +5,7 @@ import json
 from audit.auditor import run_script
 from edges.reports import Reporter, Row
 from harness.cases import numbers
-from harness.light_edge import LightEdge, make_group
+from harness.light_edge import LightEdge, make_group, short_leases
 from harness.moved_clock import DAY
 from harness.program import run_program
 from notices.webhook_case import WebhookCase
@@ -20,6 +20,8 @@ def overdraft(limit, window=None):
 
 
 class ReportSteps:
+    election = short_leases("changes wait out the lease of the edge that was killed")
+
     reporter, reports = None, 0
 
     def start_reporter(self):

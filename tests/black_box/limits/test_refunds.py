@@ -11,10 +11,6 @@ from limits.test_limit_history import StoryCase
 
 
 class Refunds(LimitCase):
-    def wait_for_checks(self, key, count):
-        path = f"/v1/keys/{key.id}/usage"
-        eventually(lambda: self.expect(self.root.get(path))["total"] == count)
-
     def test_a_repeat_gives_nothing_back_even_if_the_first_call_found_nothing(self):
         key = self.limited(10, "month")
         path, headers = f"/v1/keys/{key.id}:refund", once("job")
@@ -48,7 +44,7 @@ class Refunds(LimitCase):
             self.spend(key)
             eventually(lambda payer=payer: self.events(payer, "QuotaLeased"))
             self.spend(key, 2)
-            self.wait_for_checks(key, 2)
+            self.wait_until_recorded()
             self.assertEqual(self.refund(key, 500)["refunded"], 3)
             self.spend(key)
         self.restart()

@@ -8,7 +8,7 @@ import random
 from audit.auditor import run_script
 from harness.budget import budget
 from harness.cases import Key, numbers
-from harness.light_edge import SHORT_LEASES, EdgeCase
+from harness.light_edge import EdgeCase
 from harness.program import PATIENCE, eventually, run_program
 
 from limits.limit_cases import once, quota, rate
@@ -162,8 +162,6 @@ class KeysAndAccounts(Recounts, TermsCase):
 
 
 class Customers(Recounts, TermsCase, EdgeCase):
-    election = SHORT_LEASES
-
     def payers(self, **fields):
         return [self.customer(**fields)]
 

@@ -9,7 +9,7 @@ import unittest
 from harness.cases import Key, MovedClockCase, seconds_of
 from harness.cluster import Cluster, Node
 from harness.derived import derive
-from harness.light_edge import SHORT_LEASES, EdgeCase
+from harness.light_edge import EdgeCase
 from harness.moved_clock import DAY, HOUR, QUIET_MOMENT, MovedClock
 from harness.program import eventually, run_program
 
@@ -17,8 +17,6 @@ from notices.webhook_case import WebhookCase
 
 
 class UnusedKeys(WebhookCase, EdgeCase, MovedClockCase):
-    election = SHORT_LEASES
-
     def setUp(self) -> None:
         super().setUp()
         self.path = f"/v1/workspaces/{self.home}"

@@ -4,7 +4,7 @@ import collections
 import threading
 import unittest
 
-from harness.cluster import QUICK_ELECTION, Cluster
+from harness.cluster import Cluster, quick_election
 from harness.program import eventually
 from harness.receiver import ALLOW_LOOPBACK, Receiver
 from retention import aged_ledger as aged
@@ -21,7 +21,8 @@ WORKSPACE = {
 class Failover(unittest.TestCase):
     def setUp(self):
         self.receiver = self.enterContext(Receiver())
-        self.cluster = Cluster(3, 0, [*ALLOW_LOOPBACK, *QUICK_ELECTION])
+        flags = quick_election("it waits for the election after a leader is killed")
+        self.cluster = Cluster(3, 0, [*ALLOW_LOOPBACK, *flags])
         self.addCleanup(self.cluster.close)
         self.cluster.wait_for_format(4)
 

@@ -3,7 +3,7 @@
 import hashlib
 import time
 
-from harness.program import eventually, run_program
+from harness.program import run_program
 
 RULE = "/v1/ledger/retention"
 HOUR = 3600
@@ -58,14 +58,6 @@ def check_all(client, address):
         answer = client.post("/v1/verify", body)
         assert ok(answer)["valid"], answer
     return answer.seq
-
-
-def wait_for_checks(root, count):
-    def counted():
-        answer = root.get("/v1/workspaces/aged/usage?bucket=1d&since=-9d")
-        return answer.status == 200 and answer.json["total"] == count
-
-    eventually(counted, 20, f"{count} checks in the ledger")
 
 
 def numbers(root, ids):

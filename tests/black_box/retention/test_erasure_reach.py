@@ -167,15 +167,13 @@ class OtherRecords(BackupCase, TerminalCase):
         self.assertEqual((created["erased"], changed["erased"]), ([], ["/actor/address"]))
 
     def test_all_addresses_of_a_busy_administrator_are_found(self):
-        busy = self.admin(["keys:write"], owner="busy")
-        admin = self.server.client(busy.token)
+        admin = self.server.client(self.admin(["keys:write"], owner="busy").token)
         key = {"name": "key", "environment": "live", "scopes": []}
         # More than one segment of the event index, and than one step of the search.
         items = [key | {"digest": f"sha256:{number + 1:064x}"} for number in range(4200)]
         self.expect(admin.post(f"/v1/workspaces/{self.home}/keys:import", {"items": items}), 201)
         # The record of the request has the address too.
-        records = f"/v1/events?type=RequestAnswered&actor={busy.id}"
-        eventually(lambda: self.expect(self.root.get(records))["items"])
+        self.wait_until_recorded()
         self.assertEqual(self.erase(owner="busy")["values"], len(items) + 1)
 
     def test_a_restore_erases_values_that_were_still_in_use_in_the_backup(self):

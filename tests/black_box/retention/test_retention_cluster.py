@@ -3,9 +3,10 @@
 import tempfile
 import unittest
 
-from harness.cluster import QUICK_ELECTION, Cluster, patient
+from harness.cluster import Cluster, patient
 from harness.faulty_host import Host
 from harness.program import eventually
+from harness.recorded import wait_until_recorded
 
 from retention import aged_ledger as aged
 from retention.aged_ledger import BUNDLE, HOUR, KEYS
@@ -17,7 +18,7 @@ OWNER = "used-7@example.com"
 class ClusterOnOneHost(Cluster):
     def __init__(self, host):
         self.host = host
-        super().__init__(3, 0, [*aged.ARGUMENTS, *QUICK_ELECTION])
+        super().__init__(3, 0, aged.ARGUMENTS)
 
     def make_node(self):
         node = super().make_node()
@@ -39,7 +40,9 @@ class RemovedInACluster(unittest.TestCase):
     def check_at(self, node, address, total):
         self.cluster.wait_until_applied(node)
         seq = aged.check_all(patient(node), address)
-        aged.wait_for_checks(self.root(), total)
+        wait_until_recorded(self.cluster)
+        usage = self.root().get("/v1/workspaces/aged/usage?bucket=1d&since=-9d")
+        self.assertEqual(aged.ok(usage)["total"], total)
         return seq
 
     def wait_for_summary(self):

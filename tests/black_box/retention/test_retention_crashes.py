@@ -15,6 +15,7 @@ import unittest
 from harness.budget import SEED, budget
 from harness.faulty_host import Host
 from harness.program import Server, eventually
+from harness.recorded import wait_until_recorded
 
 from retention import aged_ledger as aged
 from retention.aged_ledger import BUNDLE, HOUR, KEYS
@@ -37,14 +38,14 @@ class Killed(unittest.TestCase):
         root = server.start(cls.host.environment).client(server.root_token)
         cls.ids = aged.begin(root)
         cls.old_check = aged.check_all(server.client(), OLD_ADDRESS)
-        aged.wait_for_checks(root, KEYS)
+        wait_until_recorded(server)
         aged.import_keys(root, "later", BUNDLE)
         cls.host.step_clock(24 * HOUR)
         root = server.client(server.root_token)
         eventually(lambda: aged.summary_day(root) == aged.today(cls.host), 20, "a summary")
         aged.check_all(server.client(), NEW_ADDRESS)
         server.client().post("/v1/verify", {"token": aged.token("used", 7), "ip": OWNERS_ADDRESS})
-        aged.wait_for_checks(root, 2 * KEYS + 1)
+        wait_until_recorded(server)
         cls.numbers = aged.numbers(root, cls.ids)
         server.stop()
 

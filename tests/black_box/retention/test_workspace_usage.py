@@ -41,10 +41,11 @@ class WorkspaceUsage(MovedClockCase):
         return counts
 
     def compare(self):
+        self.wait_until_recorded()
         for home, keys in self.keys.items():
             path = f"/v1/workspaces/{home}"
             whole = f"{path}/usage?bucket=1d&since=-6d"
-            eventually(lambda p=whole, n=self.checks[home]: self.root.get(p).json["total"] == n)
+            self.assertEqual(self.root.get(whole).json["total"], self.checks[home])
             for width in ("1m", "1h", "1d"):
                 for period in ("since=-6d", "since=-30h&until=-5h"):
                     query = f"bucket={width}&{period}"
@@ -63,8 +64,7 @@ class WorkspaceUsage(MovedClockCase):
     def compare_after_start(self):
         self.connect()
         self.compare()
-        built = b"\nkeyledger_index_pending_events 0\n"
-        eventually(lambda: built in self.root.get("/metrics").body, 20, "the index")
+        self.wait_until_recorded()
         self.use_keys()
         self.compare()
 

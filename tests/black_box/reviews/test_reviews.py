@@ -3,7 +3,6 @@
 import concurrent.futures
 
 from harness.cases import MovedClockCase
-from harness.cluster import QUICK_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.identity_provider import SERVE_FLAGS
 from harness.moved_clock import HOUR
@@ -233,7 +232,7 @@ class Overdue(ReviewSteps, MovedClockCase):
 
 
 class InACluster(ReviewSteps, ClusterCase):
-    arguments = (*SERVE_FLAGS, *QUICK_ELECTION)
+    arguments = SERVE_FLAGS
     edges = 1
 
     def test_a_review_goes_on_through_a_full_edge_and_a_new_leader(self):
@@ -249,7 +248,7 @@ class InACluster(ReviewSteps, ClusterCase):
         self.assertEqual(
             {self.code(node, doomed.token) for node in self.cluster.nodes}, {"revoked"}
         )
-        leader.kill()
+        leader.stop()
         self.cluster.wait_for_leader(other_than=leader)
         eventually(lambda: self.decide(review, {kept.id: "keep"}).status == 200, 20, "a decision")
         self.expect(self.close(review))

@@ -4,6 +4,7 @@ import json
 
 from edges.test_edge_leases import LeaseCase, outcome, wait_for
 from harness.cases import LedgerCase
+from harness.cluster import STEADY_ELECTION
 from harness.identity_provider import SERVE_FLAGS
 from harness.program import Server, eventually, run_program
 from harness.terminal import TerminalCase
@@ -12,6 +13,7 @@ from reviews.review_steps import ReviewSteps
 
 
 class WithLightEdge(ReviewSteps, LeaseCase):
+    election = STEADY_ELECTION
     arguments = (*SERVE_FLAGS, "--edges-slow-after", "1m", "--seal-interval", "100ms")
 
     def test_an_edge_gets_the_revocation_at_once_and_nothing_else(self):

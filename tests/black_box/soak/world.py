@@ -14,7 +14,7 @@ from typing import Any
 from harness.budget import SEED
 from harness.cases import Key, seconds_of
 from harness.client import Answer
-from harness.cluster import Cluster, Node
+from harness.cluster import Cluster, Node, quick_election
 from harness.identity_provider import SERVE_FLAGS, FakeProvider
 from harness.moved_clock import MovedClock
 from harness.program import eventually, run_program
@@ -75,7 +75,8 @@ class World(Cluster):
         pepper.touch(0o600)
         pepper.write_text(PEPPER)
         arguments = [*ALLOW_LOOPBACK, "--import-pepper-file", pepper, "--usage-detail", "each"]
-        arguments += ["--snapshot-every-events", "500", "--election-timeout", "500ms"]
+        arguments += ["--snapshot-every-events", "500"]
+        arguments += quick_election("its faults cause elections, as with the default", 0.5)
         super().__init__(3, 0, arguments + SERVE_FLAGS)
         # The nodes that clients know, with their IDs.
         self.members: dict[Node, str] = {}

@@ -7,7 +7,7 @@ import pathlib
 import re
 
 from cluster.peer_links import Door, Links
-from harness.cluster import Cluster, Node
+from harness.cluster import STEADY_ELECTION, Cluster, Node
 from harness.faulty_host import Host
 from harness.identity_provider import SERVE_FLAGS
 from harness.light_edge import LightEdge, Link, make_group
@@ -49,9 +49,9 @@ def memory_mib(server):
 
 
 class Fleet(Cluster):
-    def __init__(self, election_timeout="1s"):
+    def __init__(self, election=STEADY_ELECTION):
         self.peer_links, self.edge_links, self.light_edges = Links(), [], []
-        flags = ["--election-timeout", election_timeout, *THREADS, *SERVE_FLAGS, *ALLOW_LOOPBACK]
+        flags = [*election, *THREADS, *SERVE_FLAGS, *ALLOW_LOOPBACK]
         super().__init__(3, 1, flags)
         self.voters, self.full_edge = self.nodes[:3], self.nodes[3]
         self.ids = {node: eventually(node.status, 20, "a status")["self"] for node in self.nodes}

@@ -36,7 +36,7 @@ def verify(customer):
 class HangUps(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.fleet = cls.enterClassContext(contextlib.closing(Fleet("5s")))
+        cls.fleet = cls.enterClassContext(contextlib.closing(Fleet()))
         cls.fleet.ask("POST", "/v1/workspaces", workspace_body("shop"))
         cls.customers = make_customers(cls.fleet, "shop")
         # A single edge would own each rate limit whole, and never wait for places.

@@ -20,7 +20,7 @@ STALLS, STALL_SECONDS = budget(2, 20), 4
 class StalledEdges(unittest.TestCase):
     def setUp(self):
         test_gateways.setUpModule()
-        self.fleet = self.enterContext(contextlib.closing(Fleet("5s")))
+        self.fleet = self.enterContext(contextlib.closing(Fleet()))
         profile = json.loads((ROOT / "tools/profiles/hostreach.json").read_text())
         self.fleet.ask("POST", "/v1/workspaces", profile)
         self.customers = make_customers(self.fleet, "hostreach")

@@ -9,6 +9,7 @@ from harness.batches import BATCH, FORMS, results_of
 from harness.budget import LONG, SANITIZED, SEED
 from harness.cases import logs_on_failure
 from harness.client import PATIENCE, TIMEOUT_SECONDS
+from harness.cluster import quick_election
 from harness.identity_provider import FakeProvider
 from harness.program import eventually
 from harness.receiver import Receiver
@@ -54,7 +55,8 @@ class Storm(unittest.TestCase):
     fleet_number = 0
 
     def run(self, result=None):
-        self.fleet, self.receiver, self.provider = Fleet(), Receiver(), FakeProvider()
+        self.fleet = Fleet(quick_election("faults must outlast elections and leases", 1))
+        self.receiver, self.provider = Receiver(), FakeProvider()
         self.servers = self.fleet.servers
         try:
             with logs_on_failure(self, result, self.servers):

@@ -11,14 +11,7 @@ from harness.terminal import SUCCESS, USAGE, TerminalCase
 DIFFERS = 8
 COMPLETED_FLAG = re.compile(r"__keyledger_runs ([a-z -]+)'.*? -l ([a-z-]+)( -[xr])?")
 # The server records these for reads too, or on its own.
-NO_CHANGES = {
-    "KeysUsed",
-    "RequestAnswered",
-    "HistoryRead",
-    "StreamHeadsSealed",
-    "TablesDigest",
-    "ErasureFinished",
-}
+NO_CHANGES = {"KeysUsed", "RequestAnswered", "HistoryRead", "StreamHeadsSealed", "TablesDigest"}
 
 
 def flags_by_command() -> dict[str, dict[str, bool]]:
@@ -62,6 +55,7 @@ class DryRuns(TerminalCase):
         for command, flags in commands.items():
             with self.subTest(command):
                 words = [*command.split(), *arguments[command]]
+                self.wait_until_recorded()
                 before = self.changes(), sorted(folder.iterdir())
                 status = DIFFERS if command == "apply" else SUCCESS
                 self.cli(*words, "--reason=", *dry_run, status=status)

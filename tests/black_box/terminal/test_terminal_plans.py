@@ -2,7 +2,6 @@
 
 import hashlib
 
-from harness.program import eventually
 from harness.terminal import CONFLICT, NOT_FOUND, USAGE, TerminalCase
 
 
@@ -88,7 +87,8 @@ class Plans(TerminalCase):
         self.assertEqual(self.many(*refusals, "--key", key.id), [])
         self.cli("accounts", "suspend", account)
         self.assertEqual(self.code(key.token), "suspended")
-        eventually(lambda: self.many(*refusals, "--account", account))
+        self.wait_until_recorded()
+        self.assertTrue(self.many(*refusals, "--account", account))
         self.assertRegex(self.table(*refusals, "--key", key.id), r"suspended +account +no +1 ")
         self.assertRegex(self.table("explain", key.id), rf"suspended +failed .* {account}")
         self.assertIn(f"accounts resume {account}", self.cli("keys", "resume", key.id).stderr)

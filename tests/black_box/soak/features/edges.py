@@ -2,9 +2,10 @@
 
 import contextlib
 
-from edges.reports import spooled, wait_until_reported
+from edges.reports import spooled
 from harness.cases import Key
 from harness.light_edge import Group, LightEdge
+from harness.recorded import wait_until_recorded
 
 from soak.feature import Feature
 from soak.world import WORKSPACE, Use, wait_for
@@ -66,10 +67,10 @@ class LightEdges(Feature):
         assert self.code(key, {}) == "revoked", f"the edge accepts {key.id} after its revocation"
 
     def before_backup(self) -> None:
-        wait_until_reported(self.edge)
+        wait_until_recorded(self.world, self.edge)
 
     def check(self) -> None:
         assert self.crashes > 0, "the edge never crashed"
-        wait_until_reported(self.edge)
+        wait_until_recorded(self.world, self.edge)
         self.edge.stop()
         assert not spooled(self.edge), self.edge.log_tail()
