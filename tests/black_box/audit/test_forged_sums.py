@@ -86,7 +86,8 @@ class SumsCase(StatementCase):
         self.slug = self.workspace()
         self.expect(self.root.patch(self.home, {"meters": {"emails": {}}}))
         self.plan("weekly", window="week", limit=300)
-        self.add_ada_and_bo()
+        for owner in ("ada", "bo"):
+            self.put(owner, plan="weekly")
         key = self.key(self.slug, owner="ada")
         self.do("ada", "credit", units=20)
         self.verify(key.token, cost=3, meters={"emails": 7}, durable=True)
@@ -102,13 +103,6 @@ class SumsCase(StatementCase):
         self.do("bo", "charge", cost=9)
         self.end_week()
         self.server.stop()
-
-    def add_ada_and_bo(self) -> None:
-        """Ada's ID sorts first. IDs of the same millisecond would be in random order."""
-        self.put("ada", plan="weekly")
-        created = self.clock.now()
-        eventually(lambda: self.clock.now() > created + 0.002)
-        self.put("bo", plan="weekly")
 
     def pass_time_until(self, moment: float) -> None:
         """Retention would pause after a jump of two days."""
@@ -323,7 +317,8 @@ class RestoredWithoutBooks(SumsCase):
     def make_history(self) -> None:
         self.slug = self.workspace()
         self.plan("weekly", window="week", limit=300)
-        self.add_ada_and_bo()
+        for owner in ("ada", "bo"):
+            self.put(owner, plan="weekly")
         seq = self.root.post(f"{self.home}/customers/bo:charge", {"cost": 70}).seq
         self.workspace(slug="aged")
         aged.import_keys(self.root, "filler", aged.BUNDLE)

@@ -47,9 +47,10 @@ import concurrent.futures
 import http.client
 
 from gateways.preflights import PERMISSION, PREFLIGHT, cors_headers
+from harness.cluster import STEADY_ELECTION
 from harness.derived import DERIVING, MANY_SCOPES, derive
 from harness.forwarding import TRACE, TRACEPARENT
-from harness.light_edge import LightEdge, make_group, url_of
+from harness.light_edge import LightEdge, make_group, return_lease, url_of
 from harness.lossy_proxy import LossyProxy
 from harness.prefix_proxy import PrefixProxy
 from harness.program import eventually, free_port
@@ -348,6 +349,7 @@ class ClientCases(BatchCases, BillingCases, CustomerCases, NodeCases, StaleCases
     readme = None  # its first block in `language` is the example, its first `text` block the output
     language = None
     sources = ("package", "git")
+    election = STEADY_ELECTION
 
     def run_example(self, source, code, environment):
         """Installs the library afresh from `source`, runs `code` and returns what it printed."""
@@ -402,6 +404,7 @@ class ClientCases(BatchCases, BillingCases, CustomerCases, NodeCases, StaleCases
         key, caller = self.customer(owner="ada", quota={"limit": 10}), self.admin(["keys:verify"])
         edge = LightEdge(self.server, make_group(self.server, "near", ["acme"], ["owner"]))
         self.addCleanup(edge.close)
+        self.addCleanup(return_lease, edge)
         driver = self.driver(url=url_of(edge.start()), token=caller.token)
         seen = self.expect(driver.visit(key.token))["key"]
         self.assertEqual((seen["keyId"], seen["owner"]), (key.id, "ada"))

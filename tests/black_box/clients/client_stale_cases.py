@@ -4,8 +4,6 @@ import contextlib
 import json
 import time
 
-from harness.failing_nodes import assert_billed
-from harness.light_edge import LightEdge, Link, make_group, short_leases, url_of
 from harness.program import eventually, free_port
 
 from clients.batch_proxy import BATCH, LINES, SINGLE, BatchProxy, Relay, Request, line_of
@@ -89,8 +87,6 @@ class StaleBatchCases:
 
 
 class StaleCases(StaleBatchCases):
-    election = short_leases("one test waits until a cut-off edge is stale")
-
     def test_a_lone_stale_node_is_asked_again_without_a_retry_or_an_error(self) -> None:
         (node,), key = self.nodes("stale"), self.customer()
         driver = self.application(url=node.url, retries=0)
@@ -168,30 +164,3 @@ class StaleCases(StaleBatchCases):
         for _ in range(3):
             self.admitted(driver.visit(key.token), key)
         self.assertEqual(hidden.requirements(), ["current"] * 2)
-
-    def test_a_real_stale_edge_admits_no_revoked_key_beside_a_healthy_one(self) -> None:
-        workspace = self.workspace(onStale="serve", staleFor="15m")
-        caller, kept, gone = self.admin(["keys:verify"]), self.key(workspace), self.key(workspace)
-        group = make_group(self.server, "half-broken", [workspace])
-        link = self.enterContext(contextlib.closing(Link(self.server)))
-        edges = stale, healthy = LightEdge(link, group), LightEdge(self.server, group)
-        for edge in edges:
-            self.addCleanup(edge.close)
-            edge.start()
-        link.cut()
-        stale.wait_until_stale()
-        self.act(gone.id, "revoke")
-        new = self.key(workspace)
-        settings = {"token": caller.token, "retries": 0, "check": {"workspace": workspace}}
-        # Each begins at the stale edge.
-        first, second = (self.application(url=[*map(url_of, edges)], **settings) for _ in range(2))
-        healthy.wait_until_ready()
-        self.denied(first.visit(gone.token), 401, "revoked")
-        self.admitted(second.visit(new.token), new)
-        healthy.stop()
-        for _ in range(3):
-            self.admitted(first.visit(kept.token), kept)
-        link.mend()
-        stale.wait_until_ready()
-        stale.stop()
-        assert_billed(self, kept, 3)

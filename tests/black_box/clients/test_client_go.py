@@ -15,6 +15,7 @@ from harness.program import ROOT
 
 from clients import client_cases
 from clients.client_driver import Driver, code_blocks, repository_of, run
+from clients.client_lease_cases import LeaseCases
 from clients.client_stack_cases import StackClientCases
 from clients.client_transport_cases import TransportCases
 
@@ -156,3 +157,8 @@ class Go(
     def test_a_cancelled_request_never_fails_open(self):
         driver = self.driver(onUnavailable="allow")
         self.assertEqual(driver.visit("nonsense", {"X-Test-Cancel": "1"}).status, 503)
+
+
+class GoLeases(LeaseCases, LedgerCase):
+    adds_applications = Go.adds_applications
+    driver_command = Go.driver_command

@@ -16,6 +16,7 @@ from clients import client_cases
 from clients.client_batch_cases import BatchCases
 from clients.client_customer_cases import UnsetCursorCases
 from clients.client_driver import repository_of, run
+from clients.client_lease_cases import LeaseCases
 from clients.client_stack_cases import StackCases, StackClientCases
 from clients.client_stale_cases import StaleBatchCases
 from clients.client_transport_cases import TransportCases
@@ -225,6 +226,10 @@ class Python(
                 "outside": {"/0": [first.id, "/0"], "/1": [second.id, "/1"]},
             },
         )
+
+
+class PythonLeases(LeaseCases, LedgerCase):
+    driver_command = Python.driver_command
 
 
 class FastApi(StackCases, StaleBatchCases, BatchCases, client_cases.GuardCases, LedgerCase):

@@ -15,6 +15,7 @@ from harness.program import ROOT
 from clients.client_cases import ClientCases, EarlierMiddlewareCases, GuardCases
 from clients.client_customer_cases import UnsetCursorCases
 from clients.client_driver import Driver, code_blocks, git, repository_of, run
+from clients.client_lease_cases import LeaseCases
 from clients.client_stack_cases import StackCases, StackClientCases
 
 FOLDER = "tools/clients/typescript"
@@ -156,6 +157,10 @@ class Fetch(Framework, StackClientCases, ClientCases, UnsetCursorCases, LedgerCa
         token = self.customer(allowedIps=["203.0.113.0/24"]).token
         mapped = {"X-Forwarded-For": "::ffff:203.0.113.9"}
         self.expect(self.application(proxies=1).visit(token, mapped))
+
+
+class FetchLeases(Framework, LeaseCases, LedgerCase):
+    framework = "fetch"
 
 
 class Adapter(Framework, StackCases, GuardCases, EarlierMiddlewareCases):
