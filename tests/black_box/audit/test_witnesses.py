@@ -6,7 +6,7 @@ import time
 import unittest
 
 from harness.cases import LedgerCase
-from harness.cluster import Cluster
+from harness.cluster import Cluster, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import Server, eventually, run_program, within
 
@@ -200,14 +200,15 @@ class WitnessedCluster(ClusterCase):
         cls.witnesses = [Witness(f"witness.example/{name}", name.encode()) for name in "ab"]
         for witness in cls.witnesses:
             cls.addClassCleanup(witness.stop)
-        cls.cluster = Cluster(3, 0, arguments_for(cls.witnesses, 2))
+        election = quick_election("it waits for the election after a leader is killed")
+        cls.cluster = Cluster(3, 0, [*arguments_for(cls.witnesses, 2), *election])
         cls.addClassCleanup(cls.cluster.close)
 
     def witnessed(self, node, seq):
         """Waits for a receipt of the node that its policy accepts."""
 
         def found():
-            answer = node.root().get(f"/v1/ledger/receipts/{seq}")
+            answer = node.patient_root().get(f"/v1/ledger/receipts/{seq}")
             return answer.status == 200 and answer.body
 
         note = checkpoint_of(eventually(found, 20, f"a receipt at {node.address}"))
@@ -219,13 +220,13 @@ class WitnessedCluster(ClusterCase):
         self.workspace(leader)
         policy = Policy.of(leader.client())
         self.assertEqual(policy.groups[policy.quorum][1], ["nodes", "outside"])
-        newest = leader.root().get("/v1/events?limit=1").seq
+        newest = leader.patient_root().get("/v1/events?limit=1").seq
         for node in self.cluster.nodes:
             self.witnessed(node, newest)
-        leader.stop()
+        leader.kill()
         after = self.cluster.wait_for_leader(other_than=leader)
         self.workspace(after)
-        newest = after.root().get("/v1/events?limit=1").seq
+        newest = after.patient_root().get("/v1/events?limit=1").seq
         for node in self.cluster.running():
             self.witnessed(node, newest)
             self.assertNotIn(" witness_away ", node.log_tail())

@@ -5,6 +5,7 @@ import contextlib
 import hashlib
 
 from audit.forgery import Signer
+from harness.cases import usage_counts
 from harness.cluster import patient, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import EdgeCase, LightEdge, make_group, short_leases
@@ -333,6 +334,8 @@ class NewLeader(ClusterCase):
         costly = {"token": leased.token, "cost": 10}
         allowed = [patient(first).post("/v1/verify", costly).json["valid"]]
         wait_until_recorded(self.cluster, first)
+        usage = self.expect(leader.patient_root().get(f"/v1/keys/{limited.id}/usage"))
+        self.assertEqual(usage_counts(usage)["valid"], 20)
 
         leader.kill()
         self.cluster.wait_for_leader(other_than=leader)

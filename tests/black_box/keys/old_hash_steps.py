@@ -3,15 +3,12 @@
 import hashlib
 import hmac
 import json
-import pathlib
 import secrets
 
 from harness.cases import Key
-from harness.program import eventually
+from harness.program import ROOT, eventually
 
-VECTORS = json.loads(
-    (pathlib.Path(__file__).parents[2] / "vectors/old-hashes/hashes.json").read_text()
-)
+VECTORS = json.loads((ROOT / "tests/vectors/old-hashes/hashes.json").read_text())
 PEPPER = "the pepper of the old system"
 PREFIX_SIZE = 9
 

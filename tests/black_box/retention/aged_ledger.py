@@ -60,6 +60,11 @@ def check_all(client, address):
     return answer.seq
 
 
+def assert_checks(root, count):
+    total = ok(root.get("/v1/workspaces/aged/usage?bucket=1d&since=-9d"))["total"]
+    assert total == count, f"the ledger has {total} checks, not {count}"
+
+
 def numbers(root, ids):
     """What removals must not change, of keys in both parts of a summary."""
     paths = [f"/v1/keys/{key}" for key in (ids[0], ids[-2], ids[-1])] + ["/v1/workspaces/aged"]

@@ -41,8 +41,7 @@ class RemovedInACluster(unittest.TestCase):
         self.cluster.wait_until_applied(node)
         seq = aged.check_all(patient(node), address)
         wait_until_recorded(self.cluster)
-        usage = self.root().get("/v1/workspaces/aged/usage?bucket=1d&since=-9d")
-        self.assertEqual(aged.ok(usage)["total"], total)
+        aged.assert_checks(self.root(), total)
         return seq
 
     def wait_for_summary(self):

@@ -39,6 +39,7 @@ class Killed(unittest.TestCase):
         cls.ids = aged.begin(root)
         cls.old_check = aged.check_all(server.client(), OLD_ADDRESS)
         wait_until_recorded(server)
+        aged.assert_checks(root, KEYS)
         aged.import_keys(root, "later", BUNDLE)
         cls.host.step_clock(24 * HOUR)
         root = server.client(server.root_token)
@@ -46,6 +47,7 @@ class Killed(unittest.TestCase):
         aged.check_all(server.client(), NEW_ADDRESS)
         server.client().post("/v1/verify", {"token": aged.token("used", 7), "ip": OWNERS_ADDRESS})
         wait_until_recorded(server)
+        aged.assert_checks(root, 2 * KEYS + 1)
         cls.numbers = aged.numbers(root, cls.ids)
         server.stop()
 

@@ -3,6 +3,7 @@
 import concurrent.futures
 
 from harness.cases import MovedClockCase
+from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.identity_provider import SERVE_FLAGS
 from harness.moved_clock import HOUR
@@ -232,7 +233,10 @@ class Overdue(ReviewSteps, MovedClockCase):
 
 
 class InACluster(ReviewSteps, ClusterCase):
-    arguments = SERVE_FLAGS
+    arguments = (
+        *SERVE_FLAGS,
+        *quick_election("it waits for the election after a leader is killed"),
+    )
     edges = 1
 
     def test_a_review_goes_on_through_a_full_edge_and_a_new_leader(self):
@@ -248,7 +252,7 @@ class InACluster(ReviewSteps, ClusterCase):
         self.assertEqual(
             {self.code(node, doomed.token) for node in self.cluster.nodes}, {"revoked"}
         )
-        leader.stop()
+        leader.kill()
         self.cluster.wait_for_leader(other_than=leader)
         eventually(lambda: self.decide(review, {kept.id: "keep"}).status == 200, 20, "a decision")
         self.expect(self.close(review))
