@@ -8,7 +8,16 @@ if(KEYLEDGER_TESTS)
 
     # Registers each file *_test.cpp of a program as one test of ctest, `ledger/time_test` for example.
     # The tests of a file share a process: a sanitized program takes longer to start than most tests
-    # take to run. Further arguments are properties of all of them.
+    # take to run. Further arguments are labels, which choose the steps of tools/test:
+    #
+    # - `threaded`: the tests run several threads, so the target threaded_tests builds them for the thread
+    #   sanitizer. Put tests of one thread elsewhere: they cost minutes there and find nothing.
+    # - `whole_program`: the program links the routes or the commands. The target layer_tests has all
+    #   others and the fuzzers, which saves CI from compiling those libraries a second time.
+    # - `rules` and `simulation` have steps of their own.
+    add_custom_target(layer_tests)
+    add_custom_target(threaded_tests)
+    add_dependencies(threaded_tests keyledger)
     function(add_test_files program)
         get_target_property(sources ${program} SOURCES)
         list(FILTER sources INCLUDE REGEX "_test\\.cpp$")
@@ -17,20 +26,14 @@ if(KEYLEDGER_TESTS)
             string(REGEX REPLACE "\\.cpp$" "" name ${source})
             get_filename_component(stem ${name} NAME)
             add_test(NAME ${name} COMMAND ${program} --filenames-as-tags --warn NoTests "[#${stem}]")
-            if(ARGN)
-                set_tests_properties(${name} PROPERTIES ${ARGN})
-            endif()
+            set_tests_properties(${name} PROPERTIES LABELS "${ARGN}")
         endforeach()
-    endfunction()
-
-    # For programs whose tests run several threads: the thread sanitizer's preset builds and runs these
-    # alone, and the program itself. Use it in place of add_test_files, and put tests of one thread
-    # elsewhere: they cost minutes and find nothing.
-    add_custom_target(threaded_tests)
-    add_dependencies(threaded_tests keyledger)
-    function(add_threaded_test_files program)
-        add_test_files(${program} LABELS threaded)
-        add_dependencies(threaded_tests ${program})
+        if(threaded IN_LIST ARGN)
+            add_dependencies(threaded_tests ${program})
+        endif()
+        if(NOT whole_program IN_LIST ARGN)
+            add_dependencies(layer_tests ${program})
+        endif()
     endfunction()
 
     # A library, so that no other file's compilation depends on where the checkout is: ccache then serves
@@ -55,7 +58,7 @@ if(KEYLEDGER_TESTS)
     add_executable(rules_tests
         failures_test.cpp folders_test.cpp support/project_sources.cpp tidy_test.cpp)
     target_link_libraries(rules_tests PRIVATE project_root Catch2::Catch2WithMain)
-    add_test_files(rules_tests LABELS rules)
+    add_test_files(rules_tests rules)
 
     add_executable(ledger_tests
         ledger/values/address_test.cpp
@@ -138,7 +141,6 @@ if(KEYLEDGER_TESTS)
         metering/units_reading_test.cpp
         metering/unit_model.cpp)
     target_link_libraries(metering_tests PRIVATE test_support Boost::json Catch2::Catch2WithMain)
-    set_target_properties(metering_tests PROPERTIES UNITY_BUILD OFF)
     add_test_files(metering_tests)
 
     add_executable(proof_tests
@@ -196,8 +198,26 @@ if(KEYLEDGER_TESTS)
 
     add_executable(tools_tests
         http/job_runs_test.cpp
-        tools/api_failure_test.cpp
         tools/away_notice_test.cpp
+        tools/http_client_test.cpp
+        tools/import_batches_test.cpp
+        tools/import_table_test.cpp
+        tools/json_problem_test.cpp
+        tools/logging_test.cpp
+        tools/page_fetcher_test.cpp
+        tools/read_file_test.cpp
+        tools/report_folds_test.cpp
+        tools/unknown_periods_test.cpp
+        tools/settings_check_test.cpp
+        tools/settings_test.cpp
+        tools/store_test.cpp
+        tools/table_test.cpp)
+    target_link_libraries(tools_tests PRIVATE
+        project_root test_support tools_base http_jobs Catch2::Catch2WithMain)
+    add_test_files(tools_tests)
+
+    add_executable(command_tests
+        tools/api_failure_test.cpp
         tools/cluster_view_test.cpp
         tools/command_line_test.cpp
         tools/completion_test.cpp
@@ -205,30 +225,17 @@ if(KEYLEDGER_TESTS)
         tools/flag_words_test.cpp
         tools/golden_records_test.cpp
         tools/heads_file_test.cpp
-        tools/http_client_test.cpp
-        tools/import_batches_test.cpp
         tools/import_format_test.cpp
-        tools/import_table_test.cpp
         tools/import_test.cpp
-        tools/json_problem_test.cpp
         tools/key_members_test.cpp
         tools/leaked_text_test.cpp
-        tools/logging_test.cpp
-        tools/page_fetcher_test.cpp
         tools/profile_test.cpp
-        tools/read_file_test.cpp
         tools/reading_pace_test.cpp
-        tools/report_folds_test.cpp
-        tools/unknown_periods_test.cpp
         tools/report_form_test.cpp
-        tools/settings_check_test.cpp
-        tools/settings_test.cpp
-        tools/store_test.cpp
-        tools/table_test.cpp
         tools/watch_state_test.cpp)
-    target_link_libraries(tools_tests PRIVATE
+    target_link_libraries(command_tests PRIVATE
         project_root test_support tools_commands Catch2::Catch2WithMain)
-    add_test_files(tools_tests)
+    add_test_files(command_tests whole_program)
 
     add_executable(http_transport_tests
         http/client_connection_test.cpp
@@ -247,7 +254,7 @@ if(KEYLEDGER_TESTS)
         http_transport spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_transport_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-    add_threaded_test_files(http_transport_tests)
+    add_test_files(http_transport_tests threaded)
 
     add_executable(http_tests
         http/bodies_test.cpp
@@ -305,7 +312,7 @@ if(KEYLEDGER_TESTS)
         PRIVATE test_support http spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_cluster_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-    add_threaded_test_files(http_cluster_tests)
+    add_test_files(http_cluster_tests threaded whole_program)
 
     # Histories are made by the sequencer's own batches, so these link more than what they test.
     add_executable(projections_tests
@@ -366,7 +373,7 @@ if(KEYLEDGER_TESTS)
         projections/use_tail_test.cpp)
     target_link_libraries(threads_tests PRIVATE
         test_support RocksDB::rocksdb-shared Catch2::Catch2WithMain)
-    add_threaded_test_files(threads_tests)
+    add_test_files(threads_tests threaded)
 
     add_executable(replication_tests
         replication/async/reply_test.cpp
@@ -400,7 +407,7 @@ if(KEYLEDGER_TESTS)
         replication/sequencer/use_batcher_test.cpp
         replication/retention/values_eraser_test.cpp)
     target_link_libraries(replication_tests PRIVATE test_support Catch2::Catch2WithMain)
-    add_threaded_test_files(replication_tests)
+    add_test_files(replication_tests threaded)
 
     add_executable(peer_tests
         replication/net/certificate_watch_test.cpp
@@ -413,7 +420,7 @@ if(KEYLEDGER_TESTS)
         replication/net/tls_files_test.cpp
         support/net/test_peer.cpp)
     target_link_libraries(peer_tests PRIVATE net spdlog::spdlog Catch2::Catch2WithMain)
-    add_threaded_test_files(peer_tests)
+    add_test_files(peer_tests threaded)
 
     add_executable(lease_tests
         replication/cluster/check_clock_test.cpp
@@ -479,7 +486,7 @@ if(KEYLEDGER_TESTS)
         replication/simulation/simulated_disk.cpp
         replication/simulation/simulation_test.cpp)
     target_link_libraries(simulation_tests PRIVATE replication Catch2::Catch2WithMain)
-    add_test_files(simulation_tests LABELS simulation)
+    add_test_files(simulation_tests simulation)
 
     add_executable(ledger_simulation_tests
         replication/simulation/crashing_log.cpp
@@ -496,7 +503,7 @@ if(KEYLEDGER_TESTS)
         replication/simulation/slow_voter_test.cpp
         replication/simulation/simulated_commit_log.cpp)
     target_link_libraries(ledger_simulation_tests PRIVATE test_support Catch2::Catch2WithMain)
-    add_test_files(ledger_simulation_tests LABELS simulation)
+    add_test_files(ledger_simulation_tests simulation)
 
     # In a batch, these headers must come before any file's own names and any use of Catch2's printers.
     # They aren't precompiled, because ccache can't share the result between checkouts.
@@ -505,7 +512,8 @@ if(KEYLEDGER_TESTS)
         list(TRANSFORM first_headers PREPEND "SHELL:-include ")
         foreach(target test_support ledger_tests limit_tests proof_tests stored_tests http_transport_tests
                 http_tests http_cluster_tests projections_tests threads_tests replication_tests lease_tests
-                raft_tests replica_tests simulation_tests ledger_simulation_tests tools_tests)
+                raft_tests replica_tests simulation_tests ledger_simulation_tests tools_tests
+                command_tests)
             target_compile_options(${target} PRIVATE ${first_headers})
         endforeach()
     endif()
@@ -524,6 +532,9 @@ if(KEYLEDGER_FUZZERS)
     # Target fuzzers: all of them, and not the program.
     # A libFuzzer program from one source and the libraries it tries. fuzz/run runs it as a test.
     add_custom_target(fuzzers)
+    if(KEYLEDGER_TESTS)
+        add_dependencies(layer_tests fuzzers)
+    endif()
     function(add_fuzzer name)
         add_executable(${name} fuzz/${name}.cpp)
         add_dependencies(fuzzers ${name})

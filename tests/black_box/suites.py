@@ -4,10 +4,8 @@ from harness.budget import budget
 
 # They take long or need more than Debian's small tools. The longest come first and start first.
 FULL = (
-    "storm",
     "crash_test",
     "cluster_faults",
-    "soak",
     "slow_disks",
     "stored_ledgers",
     "rolling_restart",
@@ -96,8 +94,10 @@ UPGRADE = ("rolling_upgrade", "released_*")
 OLDER_RELEASE = ("released_watch", "released_format_5", "released_0_3_0", "released_index")
 OLDER_RELEASE += ("released_periods", "released_reports", "released_restore", "released_token_from")
 
+# They take the features and faults of other files together, for a minute of processor time each.
+LONG = ("storm", "soak")
 # They download whole toolchains, or repeat a long file against a light edge.
-LONG = ("edge_gateways", "generated_clients", "keycloak", "real_collector", "real_witnesses")
+LONG += ("edge_gateways", "generated_clients", "keycloak", "real_collector", "real_witnesses")
 LONG += ("real_minio",)
 # It waits for timeouts, and restarts a cluster.
 LONG += ("statement_faults",)

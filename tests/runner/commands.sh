@@ -40,15 +40,14 @@ unit_tests() {
     return "$status"
 }
 
-# unit_test_files LABELS. Prints the sources of the programs whose label in tests/CMakeLists.txt matches
-# that regular expression; most have the empty label. Every program needs that file and the shared code.
+# unit_test_files WANTED [UNWANTED]. Prints tests/CMakeLists.txt, and the sources of its programs whose labels
+# match the first regular expression and not the second.
 unit_test_files() {
     echo tests/CMakeLists.txt
-    awk -v wanted="^($1)$" -F '[ ()]+' '
+    awk -v wanted="$1" -v unwanted="${2:-^$}" -F '[ ()]+' '
         $2 == "add_executable" { program = $3 }
         { for (i = 1; i <= NF; i++) if ($i ~ /\.cpp$/) sources[program] = sources[program] " tests/" $i }
-        $2 == "add_test_files" && $5 ~ wanted { print sources[$3] }
-        $2 == "add_threaded_test_files" && "threaded" ~ wanted { print sources[$3] }
+        $2 == "add_test_files" { labels = $4 " " $5; if (labels ~ wanted && labels !~ unwanted) print sources[$3] }
         ' tests/CMakeLists.txt
 }
 

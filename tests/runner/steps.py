@@ -60,12 +60,23 @@ def build(name: str, description: str, command: str) -> Step:
     return in_lane("builds", setup(f"build-{name}", description, command, "packages"), BACKGROUND)
 
 
-def black_box(name: str, description: str, preset: str, suite: str, *needs: str) -> Step:
+def preset_of(built: str) -> str:
+    """`built` is the name of a build, such as `asan-all`."""
+    return built.partition("-")[0]
+
+
+def black_box(name: str, description: str, built: str, suite: str, *needs: str) -> Step:
     """`suite` may be followed by more options of run.py."""
-    function = "black_box" if preset == "release" else "sanitized_black_box"
-    command = f"{function} {preset} --suite {suite}"
-    step = check(name, description, command, f"build-{preset}", *needs)
+    function = "black_box" if built == "release" else "sanitized_black_box"
+    command = f"{function} {preset_of(built)} --suite {suite}"
+    step = check(name, description, command, f"build-{built}", *needs)
     return of_files(f"tests/black_box/run.py --list --suite {suite}", step)
+
+
+def labelled(name: str, description: str, label: str, built: str) -> Step:
+    """Runs the unit tests that have this label in tests/CMakeLists.txt."""
+    command = f"unit_tests {preset_of(built)} --label-regex {label}"
+    return of_files(f"unit_test_files {label}", check(name, description, command, f"build-{built}"))
 
 
 def setup_steps(suite: str) -> list[Step]:
@@ -107,13 +118,13 @@ def full_steps(suite: str) -> list[Step]:
         "tests/released/library_tests",
         "build-release",
     )
-    units = "unit_tests asan --label-exclude 'rules|simulation'"
-    simulations = "unit_tests asan --label-regex simulation"
+    other_labels = "'rules|simulation|whole_program'"
+    units = f"unit_tests asan --label-exclude {other_labels}"
     first = [
         *setup_steps(suite),
         setup("tools", "fetches gateways, linters and test servers", "fetch_tools", "packages"),
         *([long_tools] if suite == "long" else []),
-        build("asan", "builds all code with ASan and UBSan", "make_preset asan all"),
+        build("asan", "builds the unit tests with ASan and UBSan", "make_preset asan layer_tests"),
         in_lane("side", check("rules", "includes, namespaces and line lengths", rules)),
         in_lane("side", of_patterns("tests/console/*.ts", console_units)),
         in_lane("side", of_patterns("tests/model/*", models)),
@@ -133,13 +144,10 @@ def full_steps(suite: str) -> list[Step]:
         check("repository", "the manual, the layout and the scripts", repository, "build-release"),
         of_patterns("tests/released/*", library_tests),
         of_files(
-            "unit_test_files '|threaded' && echo 'tests/fuzz/*'",
+            f"unit_test_files . {other_labels} && echo 'tests/fuzz/*'",
             check("units-asan", "unit tests and short fuzz runs under ASan", units, "build-asan"),
         ),
-        of_files(
-            "unit_test_files simulation",
-            check("simulations-asan", "clusters in virtual time", simulations, "build-asan"),
-        ),
+        labelled("simulations-asan", "clusters in virtual time", "simulation", "asan"),
     ]
     # Beside the many processes of these steps, a browser would get a third of a core.
     return first + [dataclasses.replace(step, after=(first_half.name,)) for step in parallel]
@@ -151,23 +159,21 @@ def long_steps() -> list[Step]:
         step = check(f"analyzer-{name}", f"the static analyzer in {folders}", command)
         return of_patterns(patterns, step)
 
-    threaded = "unit_tests tsan --label-regex threaded"
     upgrade = black_box("upgrade", "released programs", "release", "upgrade", "build-released")
     own_tests = "KEYLEDGER_BINARY=build/release/keyledger tests/released/own_tests"
     own = check("own-tests", "the last release's tests", own_tests, "build-release")
     return [
         *full_steps("long"),
+        build("asan-all", "builds the rest with ASan and UBSan", "make_preset asan all"),
         build("tsan", "builds the threaded code with TSan", "make_preset tsan threaded_tests"),
         build("released", "builds released programs from the history", "tests/released/build"),
-        *in_parts(3, black_box("black-box-asan", "servers under ASan", "asan", "asan")),
+        labelled("program-asan", "unit tests of routes and commands", "whole_program", "asan-all"),
+        *in_parts(3, black_box("black-box-asan", "servers under ASan", "asan-all", "asan")),
         *in_parts(2, black_box("black-box-tsan", "servers under TSan", "tsan", "tsan")),
-        of_files(
-            "unit_test_files threaded",
-            check("units-tsan", "unit tests with several threads", threaded, "build-tsan"),
-        ),
+        labelled("units-tsan", "unit tests with several threads, under TSan", "threaded", "tsan"),
         *in_parts(2, upgrade),
         black_box("storm", "rude clients and a failing fleet", "release", "storm"),
-        black_box("storm-asan", "the storm under ASan", "asan", "storm"),
+        black_box("storm-asan", "the storm under ASan", "asan-all", "storm"),
         *(
             black_box(f"storm-tsan-{part}", "one fleet under TSan", "tsan", f"storm -k {name}")
             for part, name in enumerate(("Storm", "SecondFleet", "ThirdFleet"), 1)
