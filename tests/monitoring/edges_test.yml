@@ -5,6 +5,7 @@ tests:
   - name: busy edges, a short interruption and an empty group raise no alert
     interval: 15s
     input_series:
+      - {series: 'up{job="keyledger", instance="a"}', values: 1x80}
       - {series: 'keyledger_edges{group="us", state="current"}', values: 9x80}
       - {series: 'keyledger_edges{group="us", state="slow"}', values: 0x9 1x2 0x70}
       - {series: 'keyledger_edges{group="us", state="silent"}', values: 0x9 1x2 0x70}
@@ -25,6 +26,7 @@ tests:
   - name: each fault raises its alert
     interval: 15s
     input_series:
+      - {series: 'up{job="keyledger", instance="a"}', values: 1x80}
       - {series: 'keyledger_edges{group="us", state="current"}', values: 0x80}
       - {series: 'keyledger_edges{group="us", state="silent"}', values: 3x80}
       - {series: 'keyledger_edges{group="eu", state="current"}', values: 5x80}

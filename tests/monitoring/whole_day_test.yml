@@ -5,6 +5,7 @@ tests:
   - name: tokens are guessed after a quiet day, and the disk fills up
     interval: 1m
     input_series:
+      - {series: 'up{job="keyledger", instance="a"}', values: 1x1460}
       - {series: 'keyledger_checks_total{job="keyledger", outcome="unknown"}', values: 0+6x1440 8640+6000x20}
       - {series: 'keyledger_disk_free_bytes{instance="a"}', values: 1000000-600x1460}
     promql_expr_test:

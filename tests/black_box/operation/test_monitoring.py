@@ -7,11 +7,14 @@ import unittest
 
 from harness.light_edge import EdgeCase
 from harness.program import PATIENCE, ROOT, run_program
+from repository.test_document_paths import anchors_of
 
 RULES = ROOT / "docs" / "keyledger.rules.yml"
 DASHBOARD = ROOT / "docs" / "grafana-dashboard.json"
 SECONDS = 300 * PATIENCE
 METRIC = re.compile(r"\bkeyledger_[a-z_]+\b")
+# Where `tools/site --serve` serves a page of the manual.
+SECTION = re.compile(r"runbook_url: http://127\.0\.0\.1:8471/(docs/[\w/-]+)\.html#(\S+)\n")
 # Only there with a certificate, a witness or a webhook, and while a node of another ledger calls.
 SOMETIMES = {
     "keyledger_certificate_end_timestamp_seconds",
@@ -54,6 +57,18 @@ class Metrics(EdgeCase):
         headings = re.findall("## (.+)", (ROOT / "docs/operate/runbooks.md").read_text())
         self.assertGreater(len(named), 5)
         self.assertEqual(named - set(headings), set())
+
+
+class RunbookUrls(unittest.TestCase):
+    def test_every_alert_links_to_a_section_of_the_manual(self):
+        alerts = RULES.read_text().split("- alert: ")[1:]
+        self.assertGreater(len(alerts), 30)
+        for alert in alerts:
+            with self.subTest(alert.split()[0]):
+                links = SECTION.findall(alert)
+                self.assertEqual(len(links), 1)
+                page, anchor = links[0]
+                self.assertIn(anchor, list(anchors_of((ROOT / f"{page}.md").read_text())))
 
 
 class Prometheus(unittest.TestCase):
