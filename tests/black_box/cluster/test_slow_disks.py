@@ -1,8 +1,9 @@
-"""One voter's syncs are slow, and all nodes go on answering the checks that need no disk."""
+"""Disks are slow, at one voter or at all, and checks that need no disk are still answered."""
 
 import collections
 import concurrent.futures
 import contextlib
+import dataclasses
 import os
 import secrets
 import tempfile
@@ -16,6 +17,7 @@ from harness.cases import Key
 from harness.cluster import (
     QUICK_LEASE_SECONDS,
     QUICK_SECONDS,
+    STRETCH,
     HostedCluster,
     Node,
     quick_election,
@@ -23,10 +25,15 @@ from harness.cluster import (
 )
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import LightEdge, make_group
-from harness.program import Server, eventually
+from harness.metrics import metric
+from harness.program import Server, eventually, within
 
 ALL_DELAYS = (0.05, 0.3, 0.7, 1, 2, 5)
 PAUSE_SECONDS = 0.2
+DEFAULT_ELECTION_SECONDS = 0.5 * STRETCH  # the server's own
+# A voter rightly falls silent after 15 s of one unfinished write, so no fault lasts that long.
+FAULT_SECONDS_MAX = 12
+FAULT_SECONDS = budget(5, FAULT_SECONDS_MAX)
 PLENTY = 100_000_000
 LIMITS: dict[str, dict[str, object]] = {
     "plain": {},
@@ -37,11 +44,11 @@ LIMITS: dict[str, dict[str, object]] = {
 
 
 @contextlib.contextmanager
-def repeating(*actions: Callable[[], object]) -> Iterator[None]:
+def repeating(*actions: Callable[[], object], pause: float = PAUSE_SECONDS) -> Iterator[None]:
     over = threading.Event()
 
     def repeat(action: Callable[[], object]) -> None:
-        while not over.wait(PAUSE_SECONDS):
+        while not over.wait(pause):
             action()
 
     with concurrent.futures.ThreadPoolExecutor(len(actions)) as pool:
@@ -57,7 +64,8 @@ def repeating(*actions: Callable[[], object]) -> Iterator[None]:
 class MachineWatch:
     """Notices when the machine's own disk or processors stall, which slows all voters at once."""
 
-    def __init__(self) -> None:
+    def __init__(self, election_seconds: float) -> None:
+        self.longest_gap = PAUSE_SECONDS + election_seconds / 2
         self.last, self.has_stalled = time.monotonic(), False
 
     def sync(self) -> None:
@@ -65,7 +73,7 @@ class MachineWatch:
             file.write(b"x")
             os.fdatasync(file.fileno())
         before, self.last = self.last, time.monotonic()
-        self.has_stalled |= self.last - before > PAUSE_SECONDS + QUICK_SECONDS / 2
+        self.has_stalled |= self.last - before > self.longest_gap
 
 
 def code_at(server: Server, key: Key) -> str:
@@ -73,12 +81,52 @@ def code_at(server: Server, key: Key) -> str:
         return client.post("/v1/verify", {"token": key.token}).json["code"]
 
 
-class SlowDiskCase(ClusterCase):
+def term_at(node: Node) -> int:
+    """From the metrics, which need no leader."""
+    with contextlib.closing(node.client()) as client:
+        return int(metric(client, "keyledger_cluster_term"))
+
+
+def write_ahead_files(node: Node) -> set[str]:
+    return {path.name for path in (node.data / "ledger").glob("*.log")}
+
+
+@dataclasses.dataclass
+class Tally:
+    """The checks that one voter was sent."""
+
+    sent: int = 0
+    refused: int = 0
+    slowest_seconds: float = 0
+
+    def check(self, node: Node, key: Key, expected: str) -> str:
+        began = time.monotonic()
+        code = code_at(node, key)
+        self.sent += 1
+        self.refused += code != expected
+        self.slowest_seconds = max(self.slowest_seconds, time.monotonic() - began)
+        return code
+
+
+class HostedCase(ClusterCase):
+    election_seconds = QUICK_SECONDS
+
     @classmethod
     def setUpClass(cls) -> None:
-        flags = quick_election("syncs must take longer than an election or a lease")
+        flags = quick_election(
+            "syncs must take longer than an election or a lease", cls.election_seconds
+        )
         cls.cluster = HostedCluster(cls.voters, arguments=flags)
         cls.addClassCleanup(cls.cluster.close)
+
+    def revoke(self, node: Node, key: Key) -> None:
+        headers = {"Idempotency-Key": secrets.token_hex(8)}
+        path = f"/v1/keys/{key.id}:revoke"
+        self.expect(settled(lambda: node.root().post(path, {}, headers=headers)))
+
+
+class SlowDiskCase(HostedCase):
+    """One voter is slow. Keys with each kind of local limit are checked, also at a light edge."""
 
     def setUp(self) -> None:
         self.cluster.wait_for_format(5)
@@ -86,11 +134,6 @@ class SlowDiskCase(ClusterCase):
         self.home = self.workspace(leader)
         self.keys = {name: self.key(leader, self.home, **more) for name, more in LIMITS.items()}
         self.group = make_group(leader, self.home, [self.home])
-
-    def revoke(self, node: Node, key: Key) -> None:
-        headers = {"Idempotency-Key": secrets.token_hex(8)}
-        path = f"/v1/keys/{key.id}:revoke"
-        self.expect(settled(lambda: node.root().post(path, {}, headers=headers)))
 
     def wrong_answers(self, slow: Node, delay: float, edge: LightEdge) -> list[str]:
         others = [node for node in self.cluster.nodes if node is not slow]
@@ -128,8 +171,6 @@ class SlowDiskCase(ClusterCase):
                 time.sleep(budget(QUICK_SECONDS, QUICK_LEASE_SECONDS + delay))
             finally:
                 slow.host_below.heal()
-            # Otherwise the next round would begin with two slow voters, which are a majority.
-            slow.host_below.wait_for_slow_syncs()
             self.cluster.wait_until_applied()
         return wrong
 
@@ -140,7 +181,7 @@ class SlowDiskCase(ClusterCase):
             slow_first = sorted(self.cluster.nodes, key=lambda node: node is not slow)
             with contextlib.closing(LightEdge(slow_first, self.group)) as edge:
                 edge.start()
-                machine = MachineWatch()
+                machine = MachineWatch(QUICK_SECONDS)
                 with repeating(machine.sync):
                     wrong = self.wrong_answers(slow, delay, edge)
                 edge.stop()
@@ -178,9 +219,158 @@ class ThreeVoters(SlowDiskCase):
             self.assertEqual(self.code(slow, kept.token), "valid")
 
     def test_a_slow_leader_causes_no_refusal_and_a_revocation_holds(self) -> None:
-        for delay in budget((0.7, 5), ALL_DELAYS):
+        for delay in budget((5,), ALL_DELAYS):
             self.assert_harmless(self.cluster.wait_for_leader, delay)
 
     def test_a_slow_follower_causes_no_refusal_and_a_revocation_holds(self) -> None:
         for delay in budget((5,), ALL_DELAYS):
             self.assert_harmless(lambda: self.cluster.followers()[0], delay)
+
+
+def slow_syncs(seconds: float) -> Callable[[Node], None]:
+    return lambda node: node.host_below.slow_disk(seconds)
+
+
+def slow_writes(seconds: float) -> Callable[[Node], None]:
+    return lambda node: node.host_below.slow_writes(seconds, node.data)
+
+
+class ChecksWithoutLimits(HostedCase):
+    """Each test prints a line with the figures of the voter that refused the most."""
+
+    election_seconds = DEFAULT_ELECTION_SECONDS
+    EVERYWHERE, LEADER, FOLLOWER = slice(0, 3), slice(0, 1), slice(1, 2)
+
+    def setUp(self) -> None:
+        self.home = self.workspace(self.cluster.wait_for_leader())
+
+    def import_keys(self, node: Node) -> None:
+        """Enough to fill a write buffer of 2 MiB, after which RocksDB starts a write-ahead file."""
+        item = {"name": "imported", "environment": "live", "scopes": []}
+        item["metadata"] = {"filler": secrets.token_hex(1250)}
+        items = [item | {"digest": f"sha256:{secrets.token_hex(32)}"} for _ in range(1000)]
+        with contextlib.closing(node.root()) as root:
+            answer = root.post(f"/v1/workspaces/{self.home}/keys:import", {"items": items})
+        self.assertIn(answer.status, (201, 503), answer)
+
+    def leader_first(self) -> list[Node]:
+        eventually(lambda: self.cluster.has(self.voters), 30, "a whole cluster")
+        leader = self.cluster.wait_for_leader()
+        return sorted(self.cluster.nodes, key=lambda node: node is not leader)
+
+    @contextlib.contextmanager
+    def spoiled(self, nodes: list[Node], fault: Callable[[Node], None]) -> Iterator[None]:
+        try:
+            for node in nodes:
+                fault(node)
+            yield
+        finally:
+            for node in nodes:
+                node.host_below.heal()
+
+    def run_round(
+        self, fault: Callable[[Node], None], where: slice, imports: bool
+    ) -> tuple[list[Tally], int]:
+        """Returns each voter's checks, and the number of terms that passed."""
+        nodes = self.leader_first()
+        caller = nodes[-1]
+        kept, doomed = self.key(caller, self.home), self.key(caller, self.home)
+        self.cluster.wait_until_applied()
+        term = max(map(term_at, nodes))
+        files = {node: write_ahead_files(node) for node in nodes[where]}
+        tallies = {node: Tally() for node in nodes}
+        revoked = threading.Event()
+
+        def check(node: Node) -> None:
+            tallies[node].check(node, kept, "valid")
+            if revoked.is_set():
+                code = tallies[node].check(node, doomed, "revoked")
+                self.assertNotEqual(code, "valid", "a revoked key passed")
+
+        def revoke() -> None:
+            self.revoke(caller, doomed)
+            revoked.set()
+            codes = [code_at(node, doomed) for node in nodes]
+            self.assertNotIn("valid", codes, "a key passed just after its revocation")
+
+        with contextlib.ExitStack() as stack:
+            pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(1))
+            stack.enter_context(repeating(lambda: self.key(caller, self.home)))
+            if imports:
+                stack.enter_context(repeating(partial(self.import_keys, caller), pause=1))
+            stack.enter_context(repeating(*(partial(check, node) for node in nodes), pause=0.1))
+            with self.spoiled(nodes[where], fault):
+                revocation = pool.submit(revoke)
+                time.sleep(FAULT_SECONDS)
+                concurrent.futures.wait([revocation], FAULT_SECONDS_MAX - FAULT_SECONDS)
+        revocation.result()
+        self.cluster.wait_until_applied()
+        self.assertEqual([self.code(node, doomed.token) for node in nodes], ["revoked"] * 3)
+        if imports and not any(tally.refused for tally in tallies.values()):
+            for node, before in files.items():
+                eventually(lambda n=node, b=before: write_ahead_files(n) - b, 10, "a new log file")
+        return list(tallies.values()), max(map(term_at, nodes)) - term
+
+    def assert_harmless(
+        self, name: str, fault: Callable[[Node], None], where: slice, imports: bool = False
+    ) -> None:
+        def is_conclusive() -> bool:
+            machine = MachineWatch(self.election_seconds)
+            with repeating(machine.sync):
+                tallies, terms = self.run_round(fault, where, imports)
+            worst = max(tallies, key=lambda one: (one.refused / one.sent, one.slowest_seconds))
+            line = (
+                f"{name}: {worst.refused} of {worst.sent} checks refused"
+                f" ({100 * worst.refused / worst.sent:.0f} %),"
+                f" slowest {worst.slowest_seconds:.2f} s, {terms} new terms"
+            )
+            print(f"\n{line}{'; the machine stalled' * machine.has_stalled}", flush=True)
+            is_harmless = not worst.refused and not terms
+            self.assertTrue(is_harmless or machine.has_stalled, line)
+            return is_harmless
+
+        eventually(is_conclusive, 30, "a round without refusals or a stall of the machine")
+
+    def test_none_is_refused_with_slow_syncs_everywhere(self) -> None:
+        self.assert_harmless("2 s syncs everywhere", slow_syncs(2), self.EVERYWHERE)
+
+    def test_none_is_refused_during_imports_with_slow_syncs_everywhere(self) -> None:
+        name = "700 ms syncs everywhere, with imports"
+        self.assert_harmless(name, slow_syncs(0.7), self.EVERYWHERE, imports=True)
+
+    def test_none_is_refused_during_imports_with_slow_syncs_at_the_leader(self) -> None:
+        name = "700 ms syncs at the leader, with imports"
+        self.assert_harmless(name, slow_syncs(0.7), self.LEADER, imports=True)
+
+    def test_none_is_refused_during_imports_with_slow_syncs_at_a_follower(self) -> None:
+        name = "700 ms syncs at one follower, with imports"
+        self.assert_harmless(name, slow_syncs(0.7), self.FOLLOWER, imports=True)
+
+    def test_none_is_refused_while_writes_block_at_the_leader(self) -> None:
+        self.assert_harmless("the leader's writes block for 3 s", slow_writes(3), self.LEADER)
+
+    def test_none_is_refused_while_writes_block_at_a_follower(self) -> None:
+        self.assert_harmless("a follower's writes block for 3 s", slow_writes(3), self.FOLLOWER)
+
+
+class DeadLeader(HostedCase):
+    election_seconds = DEFAULT_ELECTION_SECONDS
+    TERMS_MAX = 8
+
+    def test_voters_whose_syncs_outlast_the_timeout_elect_another_in_few_terms(self) -> None:
+        leader = self.cluster.wait_for_leader()
+        key = self.key(leader, self.workspace(leader))
+        self.cluster.wait_until_applied()
+        others = [node for node in self.cluster.nodes if node is not leader]
+        term = max(map(term_at, others))
+        for node in self.cluster.nodes:
+            node.host_below.slow_disk(0.6 * STRETCH)
+        leader.kill()
+        began = time.monotonic()
+        try:
+            with within(30 * STRETCH, "a change after the leader's death"):
+                self.revoke(others[0], key)
+        finally:
+            seconds, terms = time.monotonic() - began, max(map(term_at, others)) - term
+            print(f"\n600 ms syncs, dead leader: {terms} terms in {seconds:.1f} s", flush=True)
+        self.assertLessEqual(terms, self.TERMS_MAX)

@@ -1,21 +1,24 @@
 // What a host does to a server when its disk or its clock is bad. Loaded before the C library.
 //
-// TEST_HOST_FILE names a file of four numbers (int64, as the
-// machine has them) that faulty_host.py writes while the server runs:
+// TEST_HOST_FILE names a file that faulty_host.py writes while the server runs. It has five numbers
+// (int64, as the machine has them) and a path:
 //   how many milliseconds each sync takes longer; the errno with which it fails, or 0;
 //   how many milliseconds the wall clock is ahead;
-//   before which of its next changes to files the server is killed, or 0.
+//   before which of its next changes to files the server is killed, or 0;
+//   how many milliseconds each write takes longer, if its file's path begins with that path.
 
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/time.h>
@@ -24,6 +27,8 @@
 
 struct Host {
     volatile int64_t sync_milliseconds, sync_error, clock_milliseconds, last_change;
+    volatile int64_t write_milliseconds;
+    char slow_directory[PATH_MAX];
 };
 
 static struct Host none;
@@ -50,13 +55,47 @@ static void before_change(void) {
     if (host->last_change > 0 && ++changes >= host->last_change) kill(getpid(), SIGKILL);
 }
 
+static int64_t monotonic_microseconds(void) {
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * 1000000 + now.tv_nsec / 1000;
+}
+
+// Reads the setting again every 10 ms, so that healing the disk ends a delay that has begun.
+static void delay(const volatile int64_t* milliseconds) {
+    if (*milliseconds == 0) return;
+    const int64_t began = monotonic_microseconds();
+    for (int64_t left; (left = began + *milliseconds * 1000 - monotonic_microseconds()) > 0;)
+        usleep(left < 10000 ? left : 10000);
+}
+
+static int is_data_file(int file) {
+    struct stat found;
+    return file > 2 && fstat(file, &found) == 0 && S_ISREG(found.st_mode);
+}
+
+static void delay_write(int file) {
+    if (host->write_milliseconds == 0 || !is_data_file(file)) return;
+    char link[32], path[PATH_MAX] = {0};
+    snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+    if (readlink(link, path, sizeof path - 1) < 0) return;
+    if (strncmp(path, host->slow_directory, strlen(host->slow_directory)) == 0)
+        delay(&host->write_milliseconds);
+}
+
 ssize_t write(int file, const void* bytes, size_t size) {
     static ssize_t (*real)(int, const void*, size_t);
     if (!real) real = dlsym(RTLD_NEXT, "write");
-    struct stat found;
-    if (host->last_change > 0 && file > 2 && fstat(file, &found) == 0 && S_ISREG(found.st_mode))
-        before_change();
+    if (host->last_change > 0 && is_data_file(file)) before_change();
+    delay_write(file);
     return real(file, bytes, size);
+}
+
+ssize_t pwrite(int file, const void* bytes, size_t size, off_t offset) {
+    static ssize_t (*real)(int, const void*, size_t, off_t);
+    if (!real) real = dlsym(RTLD_NEXT, "pwrite");
+    delay_write(file);
+    return real(file, bytes, size, offset);
 }
 
 int rename(const char* from, const char* to) {
@@ -71,18 +110,9 @@ int unlink(const char* path) {
     return real(path);
 }
 
-// The lock lets a test wait for this delay. It comes first, so that none begins after that wait.
-static void delay_sync(void) {
-    const int lock = open(getenv("TEST_HOST_FILE"), O_RDONLY | O_CLOEXEC);
-    flock(lock, LOCK_SH);
-    const struct timespec longer = moved((struct timespec){0}, host->sync_milliseconds);
-    nanosleep(&longer, NULL);
-    close(lock);
-}
-
 // What is written is in the kernel by then; whether it is on the disk, nobody knows.
 static int sync_with(int (*sync)(int), int file) {
-    if (host->sync_milliseconds > 0) delay_sync();
+    delay(&host->sync_milliseconds);
     if (host->sync_error == 0) return sync(file);
     errno = (int)host->sync_error;
     return -1;
@@ -94,6 +124,14 @@ int fsync(int file) {
 
 int fdatasync(int file) {
     return sync_with(dlsym(RTLD_NEXT, "fdatasync"), file);
+}
+
+// Without these flags it only starts the writing.
+int sync_file_range(int file, off64_t offset, off64_t size, unsigned flags) {
+    int (*real)(int, off64_t, off64_t, unsigned) = dlsym(RTLD_NEXT, "sync_file_range");
+    if (flags & (SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WAIT_AFTER))
+        delay(&host->sync_milliseconds);
+    return real(file, offset, size, flags);
 }
 
 int clock_gettime(clockid_t clock, struct timespec* time) {

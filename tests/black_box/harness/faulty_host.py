@@ -1,4 +1,4 @@
-"""A host whose disk is slow or fails, and whose wall clock jumps, for one server on it.
+"""A host whose disk is slow, frozen or fails, and whose wall clock jumps, for one server on it.
 
 It is a library that stands between the server and the C library (faulty_host.c), compiled once a
 run, and a file that it looks into at each call: so a fault begins and ends while the server runs.
@@ -6,7 +6,6 @@ run, and a file that it looks into at each call: so a fault begins and ends whil
 
 import atexit
 import errno
-import fcntl
 import os
 import pathlib
 import shutil
@@ -21,6 +20,10 @@ COMPILER = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang")
 
 # run.py passes its own library on, so that not each file's process compiles one.
 LIBRARY_VARIABLE = "BLACK_BOX_HOST_LIBRARY"
+
+NUMBERS = struct.Struct("=qqqqq")  # with the path after them, `struct Host` of faulty_host.c
+PATH_MAX = 4096
+FOREVER_SECONDS = 10**9
 
 _built = None
 
@@ -48,22 +51,29 @@ class Host:
         self.path = pathlib.Path(directory) / "host"
         self.environment = {"LD_PRELOAD": str(library()), "TEST_HOST_FILE": str(self.path)}
         self.clock_ahead = 0
-        self.path.write_bytes(bytes(32))
+        self.path.write_bytes(bytes(NUMBERS.size + PATH_MAX))
         self.heal()
 
     def heal(self):
-        """The disk is good again. The clock stays where it is."""
-        self.sync_longer, self.sync_error, self.last_change = 0, 0, 0
+        """The disk is good again, also for calls that are waiting. The clock stays where it is."""
+        self.sync_longer, self.sync_error, self.last_change, self.write_longer = 0, 0, 0, 0
         self._write()
 
-    def wait_for_slow_syncs(self):
-        """Waits for the syncs that began before `heal`, which still take their whole delay."""
-        with open(self.path, "rb") as file:
-            fcntl.flock(file, fcntl.LOCK_EX)
-
     def slow_disk(self, seconds):
-        """Each sync takes so much longer."""
+        """Each sync takes so much longer, and so does each `sync_file_range` that waits."""
         self.sync_longer = seconds
+        self._write()
+
+    def frozen_disk(self):
+        """No sync returns before `heal`."""
+        self.slow_disk(FOREVER_SECONDS)
+
+    def slow_writes(self, seconds, directory):
+        """Each `write` or `pwrite` to a regular file below `directory` first blocks for so long."""
+        with open(self.path, "r+b") as file:
+            file.seek(NUMBERS.size)
+            file.write(os.fsencode(os.path.realpath(directory)) + b"/\0")
+        self.write_longer = seconds
         self._write()
 
     def failing_disk(self):
@@ -82,4 +92,4 @@ class Host:
     def _write(self):
         numbers = (int(self.sync_longer * 1000), self.sync_error, int(self.clock_ahead * 1000))
         with open(self.path, "r+b") as file:  # in place: the server has it mapped
-            file.write(struct.pack("=qqqq", *numbers, self.last_change))
+            file.write(NUMBERS.pack(*numbers, self.last_change, int(self.write_longer * 1000)))
