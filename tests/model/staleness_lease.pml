@@ -35,6 +35,21 @@
 #define REMEMBERS(l) is_done[l]  /* else nobody will ask */
 #endif
 
+/* Before that, what a leader has applied may lack a change that an earlier leader has answered. */
+#ifdef GRANT_BEFORE_OWN_ENTRY
+#define MAY_GRANT(l) true
+#else
+#define MAY_GRANT(l) own_applied[l]
+#endif
+
+/* The least index of a grant: what the leader has applied. But a node that has restarted may have said
+ * that it shows more than that, and have lost it. It gets at least what was committed at its first ask. */
+#ifdef RESTART_IGNORED
+#define LEAST_INDEX(l) shows[l]
+#else
+#define LEAST_INDEX(l) (shows[l] || has_restarted && l != holder && stores[l])
+#endif
+
 #if defined(LEASE_AFTER_LOOK_UP) || defined(LEASE_NOT_CHECKED)
 #define MAY_BEGIN true
 #else
@@ -55,7 +70,7 @@ byte newest_term;
 byte promised[3];        /* the newest term that it knows of */
 byte leads[3];           /* the term in which it believes to lead, or 0 */
 bit own_applied[3];      /* it leads, and has applied an entry of its own term */
-bit stores[3];           /* the change is in its log */
+bit stores[3];           /* the change is in its log, and in its commit index if own_applied */
 bit shows[3];            /* the change is applied; for one that leads, or is the holder */
 bit knows_removal[3];    /* the holder is no member any more */
 bit committed;           /* the change is */
@@ -74,6 +89,7 @@ bit answered;            /* it was said */
 byte ask_left;           /* time left to a lease that began with its last ask */
 byte lease_left;
 bit granted, granted_with_change;  /* what it has asked for last */
+bit has_restarted;       /* after it showed the change */
 byte ran;                /* ticks since its clock stood still */
 
 /* One check: how long it may go on, and whether it saw a state that lacks what was answered. */
@@ -112,7 +128,7 @@ inline take_ask(l) {
     pending[l] = (shows[l] || answered || l == holder -> 0 : LEASE_AT_MOST);
 #ifdef ROUND_BEFORE_RECEIPT
     if
-    :: own_applied[l] -> has_change[l] = stores[l]; grant(l)
+    :: own_applied[l] -> has_change[l] = LEAST_INDEX(l); grant(l)
     :: else
     fi
 #endif
@@ -130,7 +146,7 @@ inline say_known_everywhere() {
 
 /* What l does with the consent of v: the two are a majority of three voters, and of two. In order:
  * l is elected; it commits and applies an entry of its own term; the change; the removal; v confirms
- * the round that l has begun. */
+ * the round that l has begun, whose grant may have any index up to the commit index. */
 #define PAIR(l, v)                                                                              \
     :: atomic { newest_term < LEADERS && leads[l] == 0 && IS_MEMBER(l, l) && IS_MEMBER(v, l) && \
                 stores[v] <= stores[l] && knows_removal[v] <= knows_removal[l] ->               \
@@ -152,6 +168,7 @@ inline say_known_everywhere() {
         pending[l] = 0; forget_ask(l) }                                                         \
     :: atomic { FOLLOWS(v, l) && wants[l] == in_round ->                                        \
         hear_of_term(v, leads[l]);                                                              \
+        if :: has_change[l] = stores[l] :: skip fi;                                             \
         grant(l) }
 
 /* What l does alone. In order: it applies the change, which a removed node does not hear of; it is asked
@@ -164,8 +181,8 @@ inline say_known_everywhere() {
     :: atomic { is_done[l] -> is_done[l] = 0; waits[l] = 1 }                                    \
     :: atomic { ask_left > 0 && leads[l] != 0 && wants[l] == no && IS_MEMBER(holder, l) ->      \
         take_ask(l) }                                                                           \
-    :: atomic { own_applied[l] && wants[l] == asked ->                                          \
-        wants[l] = in_round; has_change[l] = stores[l] }                                        \
+    :: atomic { MAY_GRANT(l) && wants[l] == asked ->                                            \
+        wants[l] = in_round; has_change[l] = LEAST_INDEX(l) }                                   \
     :: atomic { shows[holder] && !was_told[l] && !answered && l != holder -> was_told[l] = 1 }  \
     :: atomic { waits[l] && (l == holder || was_told[l] || below[l] + pending[l] == 0 ||        \
                              !COUNTS(l)) ->                                                     \
@@ -214,7 +231,7 @@ active proctype cluster() {
 
     /* It crashes, and shows less than it had said. */
     :: atomic { leads[holder] == 0 && shows[holder] ->
-        shows[holder] = 0; waits[holder] = 0; is_done[holder] = 0;
+        shows[holder] = 0; has_restarted = 1; waits[holder] = 0; is_done[holder] = 0;
         ask_left = 0; lease_left = 0; granted = 0; granted_with_change = 0;
         checks = 0; saw_too_little = 0; check_left = 0 }
 
