@@ -217,8 +217,16 @@ void add_light_edges(MetricsPage& page, const Cluster& cluster, const Edges& edg
     }
 }
 
+void add_waiting_checks(MetricsPage& page, std::size_t checks) {
+    page.gauge("keyledger_checks_waiting", "Number of checks waiting for a commit.",
+               static_cast<double>(checks));
+}
+
 void add_disk(MetricsPage& page, const MetricsSources& sources) {
     const DiskSpace& disk = sources.disk;
+    page.gauge("keyledger_oldest_write_seconds",
+               "Age of the ledger's oldest unfinished write or sync, in seconds.",
+               std::chrono::duration<double>(disk.oldest_write).count());
     if (disk.size_bytes == 0) return;
     page.gauge("keyledger_disk_free_bytes",
                "Free space on the disk of the data directory, in bytes.",
@@ -435,6 +443,7 @@ std::string edge_metrics_page(const EdgeMetricsSources& sources) {
     page.gauge("keyledger_edge_can_start_from_disk",
                "1 if this edge could start from its saved feed and its token file without a voter.",
                sources.can_start_from_disk ? 1 : 0);
+    add_waiting_checks(page, sources.waiting_checks);
     page.gauge("keyledger_edge_feed_mismatch",
                "1 if the feed contradicts what the ledger has signed, and no keys are checked.",
                sources.has_mismatch ? 1 : 0);
@@ -515,6 +524,7 @@ std::string metrics_page(const MetricsSources& sources) {
                  number(writer.commands.load()));
     page.gauge("keyledger_commands_waiting", "Number of commands waiting to be processed.",
                number(writer.queued.load()));
+    add_waiting_checks(page, sources.waiting_checks);
     page.counter("keyledger_snapshots_total", "Number of snapshots written.",
                  number(writer.snapshots.load()));
     add_transport(page, sources.transport, sources.reserved_body_bytes);

@@ -57,6 +57,7 @@ struct MetricsSources {
     bool copies_checkpoints = false;
     bool has_signing_key_inside = false;  // its data directory
     bool is_temporary = false;
+    std::size_t waiting_checks = 0;
 };
 
 struct EdgeMetricsSources {
@@ -73,6 +74,7 @@ struct EdgeMetricsSources {
     std::uint64_t reserved_body_bytes = 0;
     std::optional<Duration> stale_time_left{};
     bool can_start_from_disk = false;
+    std::size_t waiting_checks = 0;
 };
 
 // Text format 0.0.4. Never a key id as a label. Any thread.

@@ -92,12 +92,14 @@ void show_readiness(const NodeFacts& node, Exchange& exchange) {
                                   : !serving ? "stopping"
                                   : !ready   ? "stale"
                                              : "ready";
-    // A disk that is nearly full is no reason to send checks elsewhere, or to start again.
-    const DiskLevel disk = node.disk ? node.disk().level : DiskLevel::ok;
+    // A disk that is nearly full or stalled is no reason to send checks elsewhere, or to start
+    // again.
+    const DiskSpace disk = node.disk ? node.disk() : DiskSpace{};
+    const std::string_view disk_word = disk.is_stalled() ? "stalled" : to_text(disk.level);
     response.status = ready ? 200 : 503;
     response.body = std::string(word);
     if (ready && !current) response.body += " (stale)";
-    if (disk != DiskLevel::ok) append_all(response.body, " (disk ", to_text(disk), ")");
+    if (disk_word != "ok") append_all(response.body, " (disk ", disk_word, ")");
     response.body += "\n";
     QueryReader query(exchange.request.query, {"verbose"});
     if (!query.boolean("verbose").value_or(false)) return;
@@ -114,7 +116,10 @@ void show_readiness(const NodeFacts& node, Exchange& exchange) {
     }
     writer.key("checks").begin_object();
     writer.field("serving", serving).field("ledgerWhole", whole);
-    writer.field("current", current).field("disk", to_text(disk));
+    writer.field("current", current).field("disk", disk_word);
+    if (exchange.cluster)
+        writer.field("oldestWriteSeconds",
+                     std::chrono::floor<std::chrono::seconds>(disk.oldest_write).count());
     writer.field("appliedSeq", node.tables.applied());
     writer.field("ledgerTime", node.tables.ledger_time()).end_object().end_object();
     answer_json(exchange, response.status, std::move(body));

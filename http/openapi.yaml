@@ -8582,7 +8582,7 @@ paths:
         A light edge stays ready within `staleFor`, with the text `ready (stale)`.
 
         If the disk is nearly full, the node is still ready, and the text says so: `ready (disk low)` or `ready
-        (disk critical)`.
+        (disk critical)`. With `ready (disk stalled)`, a write has been unfinished for ten seconds.
 
         `/livez` and `/readyz` answer as soon as the process starts; loading a ledger can take minutes. Until
         then `/readyz` returns 503 (`starting`, or `{"ready":false,"checks":{"started":false}}`), and so do all
@@ -13884,6 +13884,13 @@ components:
                     description: The size of the disk, in bytes.
                     format: int64
                     minimum: 0
+                  oldestWriteSeconds:
+                    type: integer
+                    description: |
+                      The age of its oldest unfinished write, in whole seconds, as it last reported; 0 for a node
+                      of version 0.5.0 or older.
+                    format: int64
+                    minimum: 0
                   level:
                     type: string
                     description: |
@@ -17904,6 +17911,8 @@ components:
             Why the node is not ready:
 
             - `starting`, `stopping`, `quarantined`
+            - `disk_stalled`: its disk has finished no write for 15 seconds; an only voter says so only once a
+              change that restricts access has waited that long
             - `clock_off`: its clock differs from those of most other nodes; it can't lead either until the
               clock is corrected
             - `cut_off`: it is not a voter, and can't reach any
@@ -17928,8 +17937,13 @@ components:
           properties:
             disk:
               type: string
-              description: How full the disk is. The node is still ready if it is `low` or `critical`.
-              enum: [ok, low, critical]
+              description: |
+                How full the disk is, or `stalled` if a write has been unfinished for ten seconds. That alone
+                doesn't keep the node from being ready.
+              enum: [ok, low, critical, stalled]
+            oldestWriteSeconds:
+              type: integer
+              description: The age of the ledger's oldest unfinished write, in whole seconds. Light edges omit it.
     Problem:
       type: object
       description: An error, as a problem document (RFC 9457).

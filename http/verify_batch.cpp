@@ -108,6 +108,12 @@ public:
         open_ = waiting_.size();
     }
 
+    // If the batch is refused, each of its checks that needs a commit gets 503.
+    void admit(const CheckBudget& budget) {
+        admission_ = budget.admit(open_);
+        for (const auto& check : waiting_) check->is_admitted = static_cast<bool>(admission_);
+    }
+
     bool has_open_checks() const { return open_ > 0; }
 
     // All run at once, so that those which need a commit share it.
@@ -117,6 +123,7 @@ public:
             auto finish = [self = shared_from_this(),
                            finished = check.get()](const std::exception_ptr& failure) {
                 finished->is_finished = true;
+                if (finished->is_admitted) self->admission_.release(1);
                 if (!self->failure_) self->failure_ = failure;
                 self->finished_.push_back(finished);
                 self->wakeup_->cancel();
@@ -252,6 +259,7 @@ private:
     std::vector<std::unique_ptr<BatchedCheck>> waiting_;
     std::vector<BatchedCheck*> finished_;  // whose results have not been taken
     std::size_t open_ = 0;                 // running or finished, but not taken
+    CheckBudget::Admission admission_;     // of those that are running
     std::exception_ptr failure_;
     std::optional<asio::steady_timer> wakeup_;
 };
@@ -306,6 +314,7 @@ bool answer_verify_batch(Service& service, const DataPlane& data, Exchange& exch
 
     const auto batch = std::make_shared<VerifyBatch>(request, key);
     batch->ask(service, items, response.body);
+    if (batch->has_open_checks()) batch->admit(data.check_budget());
     const bool wants_lines = accepts_result_lines(request);
     response.content_type = wants_lines ? result_lines_type : json_content_type;
     if (!batch->has_open_checks()) {

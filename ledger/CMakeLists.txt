@@ -58,6 +58,7 @@ add_library(ledger STATIC
     log/export_proof.cpp
     log/sorted_runs.cpp
     log/file_checksum.cpp
+    log/event_log.cpp
     log/file_owner.cpp
     log/format_row.cpp
     log/idempotency_row.cpp
@@ -71,7 +72,7 @@ add_library(ledger STATIC
     rocksdb/rocksdb_log.cpp
     rocksdb/rocksdb_notes.cpp
     rocksdb/rocksdb_options.cpp
-    rocksdb/rocksdb_order.cpp
+    rocksdb/rocksdb_wal.cpp
     rocksdb/rocksdb_room.cpp
     rocksdb/rocksdb_scan.cpp
     rocksdb/rocksdb_writes.cpp

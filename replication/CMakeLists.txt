@@ -72,7 +72,6 @@ add_library(replication STATIC
     disk/disk_guard.cpp
     disk/disk_trend.cpp
     disk/disk_watch.cpp
-    raft/disk_thread.cpp
     commit/carried_leases.cpp
     commit/growing_batch.cpp
     sequencer/flush_parts.cpp
@@ -81,6 +80,7 @@ add_library(replication STATIC
     commit/pending_view.cpp
     commit/recent_checkpoints.cpp
     sequencer/sequencer.cpp
+    sequencer/snapshot_keeper.cpp
     sequencer/use_batcher.cpp
     sequencer/use_tallies.cpp
     commit/pending_flushes.cpp
@@ -140,7 +140,6 @@ add_library(replication STATIC
     raft/raft_types.cpp
     raft/read_rounds.cpp
     raft/replica.cpp
-    raft/unsynced_steps.cpp
     cluster/jump_guard.cpp)
 target_link_libraries(replication
     PUBLIC projections boost_net edge_protocol net

@@ -9,10 +9,6 @@
 
 namespace keyledger { inline namespace http {
 
-// A check that was answered with yes may be answered with no after it: no node may go on with yes
-// when this is answered.
-bool may_take_away(const Command& command);
-
 // For a command that only allows more, how long its response may wait for all nodes to know it.
 std::optional<Duration> widening_deadline(const Command& command);
 

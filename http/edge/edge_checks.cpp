@@ -59,7 +59,7 @@ bool says_nothing_was_done(const HttpAnswer& response) {
 
 EdgeChecks::EdgeChecks(Upstream& upstream, const Tables& tables, EdgeLimits& limits,
                        const LeaseClient& lease, UsageReporter& reporter, const Clock& clock,
-                       spdlog::logger& logger)
+                       std::size_t checks_max, spdlog::logger& logger)
     : upstream_(upstream),
       tables_(tables),
       limits_(limits),
@@ -67,6 +67,7 @@ EdgeChecks::EdgeChecks(Upstream& upstream, const Tables& tables, EdgeLimits& lim
       reporter_(reporter),
       clock_(clock),
       logger_(logger),
+      check_budget_(checks_max),
       forwarder_(upstream.executor(), *this, edge_check_patience, logger) {}
 
 asio::awaitable<CommittedUse> EdgeChecks::commit(const Exchange& /*exchange*/, UseKey use) {

@@ -16,9 +16,10 @@ class EdgeChecks final : public UseCommitter, private LeaderRoute {
 public:
     EdgeChecks(Upstream& upstream, const Tables& tables, EdgeLimits& limits,
                const LeaseClient& lease, UsageReporter& reporter, const Clock& clock,
-               spdlog::logger& logger);
+               std::size_t checks_max, spdlog::logger& logger);
 
     void resume(const std::string& directory) { forwarder_.resume(directory); }
+    const CheckBudget& check_budget() const override { return check_budget_; }
     boost::asio::awaitable<CommittedUse> commit(const Exchange& exchange, UseKey use) override;
     std::function<bool()> hurry_uses() override { return reporter_.hurry_uses(); }
     boost::asio::awaitable<void> stop();
@@ -46,6 +47,7 @@ private:
     std::list<UpstreamCancel> calls_;
     std::chrono::steady_clock::time_point older_until_{};  // the leader gets no numbered batches
     bool leader_knows_repeats_ = false, is_failing_ = false, is_interrupted_ = false;
+    const CheckBudget check_budget_;
     CheckForwarder forwarder_;
 };
 

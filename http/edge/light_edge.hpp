@@ -31,6 +31,7 @@ struct EdgeSettings {
     ReportSettings reports{};
     std::vector<Pepper> peppers{};
     std::vector<NodeSetting> recorded{};
+    std::size_t queue_max = 0;
 };
 
 // What outlasts the runs of one process.
@@ -93,6 +94,7 @@ public:
     // Until the shortest `staleFor` ends. Nothing if no workspace has one.
     std::optional<Duration> stale_time_left() const;
     std::uint64_t slow_hashes() const { return old_hashes_.pool.hashes_computed(); }
+    std::size_t waiting_checks() const { return checks_.check_budget().waiting(); }
     std::uint64_t unreported_checks() const { return reporter_.unreported_checks(); }
     const EdgeStanding& standing() const { return standing_; }
     const Tables& tables() const { return tables_; }
@@ -135,8 +137,14 @@ private:
                        identity_.directory};
     RunRegistrar registrar_{upstream_, reporter_, identity_, process_.clock, process_.logger};
     EdgeLimits limits_;
-    EdgeChecks checks_{upstream_, tables_,        limits_,        lease_,
-                       reporter_, process_.clock, process_.logger};
+    EdgeChecks checks_{upstream_,
+                       tables_,
+                       limits_,
+                       lease_,
+                       reporter_,
+                       process_.clock,
+                       process_.settings.queue_max,
+                       process_.logger};
     const Checker checker_;
     const CallerTrust trust_;
     const LogKeys no_keys_{std::make_shared<const HeldKeys>()};  // so no portal session is valid

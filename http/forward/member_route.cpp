@@ -20,7 +20,8 @@ std::size_t MemberRoute::batches_wanted() const {
 
 asio::awaitable<Submitted> MemberRoute::send(const CheckBatch& batch, bool& is_sent) {
     is_sent = true;
-    return cluster_.leads() ? sequencer_.submit_checks(batch) : ask_leader(batch);
+    return cluster_.leads() ? sequencer_.submit_checks(batch, Sequencer::Sender::self)
+                            : ask_leader(batch);
 }
 
 asio::awaitable<Submitted> MemberRoute::ask_leader(const CheckBatch& batch) {

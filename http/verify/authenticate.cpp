@@ -118,7 +118,10 @@ asio::awaitable<Caller> Authenticator::caller(Presented presented, std::string_v
 asio::awaitable<Caller> Authenticator::commit_use(Presented presented, std::string_view scope,
                                                   const Exchange& exchange, UseKey& use) const {
     const Digest digest = use.digest;
-    CommittedUse committed = co_await committer_.commit(exchange, std::move(use));
+    CommittedUse committed{Unavailable::queue_full};
+    // The budget of checks must not refuse an administrator whose key has a quota.
+    if (!is_in_refused_batch(exchange))
+        committed = co_await committer_.commit(exchange, std::move(use));
     committed.charge.keep();  // the request goes on, whether or not its caller waits
     const auto* receipt = std::get_if<Receipt>(&committed.submitted);
     // Whatever became of the use, nothing came of the request.

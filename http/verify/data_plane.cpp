@@ -326,7 +326,9 @@ asio::awaitable<void> DataPlane::answer(DataRoute route, std::string_view rest, 
     const bool has_fallback = use->has_fallback;
     std::optional<KeyedCheck> keyed;
     if (use->idempotency) keyed = KeyedCheck{.slot = use->idempotency->slot};
-    CommittedUse committed = co_await committer_.commit(exchange, std::move(*use));
+    CommittedUse committed{Unavailable::queue_full};
+    if (const CheckBudget::Admission admission = committer_.admit(exchange))
+        committed = co_await committer_.commit(exchange, std::move(*use));
     const Submitted& submitted = committed.submitted;
     if (const auto* refused = std::get_if<Rejection>(&submitted)) {
         answer_problem(exchange, *refused);

@@ -48,12 +48,6 @@ struct CheckProgress {
     bool has_receipt = false;    // in its answer
 };
 
-// The line of a check whose answer is not sent as soon as it is written. Whoever sends it decides
-// whether the check keeps its cost.
-struct DelayedDelivery : CallerLine {
-    PendingCharge charge;
-};
-
 // One for all HTTP threads. All outlive it.
 class DataPlane {
 public:
@@ -81,6 +75,7 @@ public:
     // The last step after `answer`: the check keeps its cost if the caller is still there.
     static boost::asio::awaitable<void> deliver(Exchange& exchange, CheckProgress& progress);
 
+    const CheckBudget& check_budget() const { return committer_.check_budget(); }
     ReceiptKeys& receipt_keys() { return receipt_keys_; }
     // For a full edge. It is empty if this node has none.
     std::string receipt_key_text();

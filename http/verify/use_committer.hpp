@@ -3,11 +3,24 @@
 
 #include "http/forward/check_forwarder.hpp"
 #include "http/forward/leader.hpp"
+#include "http/wire/caller_line.hpp"
 
 #include <functional>
 #include <utility>
 
 namespace keyledger { inline namespace http {
+
+// The line of a check whose answer is not sent as soon as it is written. Whoever sends it decides
+// whether the check keeps its cost.
+struct DelayedDelivery : CallerLine {
+    PendingCharge charge;
+    bool is_admitted = false;  // to the budget, with its whole batch
+};
+
+inline bool is_in_refused_batch(const Exchange& exchange) {
+    const auto* batched = dynamic_cast<const DelayedDelivery*>(exchange.request.peer.line);
+    return batched != nullptr && !batched->is_admitted;
+}
 
 // Called on HTTP threads, and resumes on the caller's.
 class UseCommitter {
@@ -17,6 +30,13 @@ public:
     UseCommitter& operator=(const UseCommitter&) = delete;
     virtual ~UseCommitter() = default;
 
+    virtual const CheckBudget& check_budget() const = 0;
+    // Call it before a check's `commit`, and keep the result until that has ended.
+    CheckBudget::Admission admit(const Exchange& exchange) const {
+        const auto* batched = dynamic_cast<const DelayedDelivery*>(exchange.request.peer.line);
+        if (!batched) return check_budget().admit(1);
+        return batched->is_admitted ? check_budget().admit(0) : CheckBudget::Admission();
+    }
     virtual boost::asio::awaitable<CommittedUse> commit(const Exchange& exchange, UseKey use) = 0;
     // As Sequencer::hurry_uses. Denials are only counted, so this is how one becomes durable.
     virtual std::function<bool()> hurry_uses() = 0;
@@ -30,6 +50,7 @@ public:
     // Call it before the first check. A node in quarantine has no forwarder.
     void set_forwarder(CheckForwarder& forwarder) { forwarder_ = &forwarder; }
 
+    const CheckBudget& check_budget() const override { return sequencer_.check_budget(); }
     boost::asio::awaitable<CommittedUse> commit(const Exchange& exchange, UseKey use) override {
         if (forwarder_) return forwarder_->commit(std::move(use));
         return as_final(submit_use(sequencer_, exchange.cluster, std::move(use)));

@@ -101,6 +101,20 @@ public:
     virtual const Result<void, LogFault>& status() const = 0;
 };
 
+// Rows on their way into a log, in the order that EventLog::ingest asks for. Without `finish`, none
+// arrives. Made by EventLog, must not outlive it; used by one thread at a time.
+class Ingestion {
+public:
+    Ingestion() = default;
+    Ingestion(const Ingestion&) = delete;
+    Ingestion& operator=(const Ingestion&) = delete;
+    virtual ~Ingestion() = default;
+
+    virtual void add(Family family, std::string_view key, std::string_view value) = 0;
+    // All rows or none; durable when it returns. A fault of `add` shows here.
+    virtual Result<void, LogFault> finish() = 0;
+};
+
 // Reading may be done on any thread. `append`, and what else writes, is called by one thread at a
 // time.
 class EventLog {
@@ -136,15 +150,20 @@ public:
         const std::function<bool(std::string_view key, std::string_view value)>& visit) const = 0;
     // Writes rows without events (snapshots); durable only with the next append.
     virtual Result<void, LogFault> put(const std::vector<Row>& rows) = 0;
-    // Whether the family's rows come faster than they are flushed. A bulk writer should then pause,
-    // or the log will soon hold up all writes.
-    virtual bool is_congested(Family /*family*/) const { return false; }
     // Writes rows that come in order: family after family, in the order of their numbers, and each
     // family's by key, which may come once. All of them or none; durable when it returns. May be
-    // called beside the thread that appends, by one at a time.
+    // called beside the thread that appends.
     using RowSink =
         std::function<void(Family family, std::string_view key, std::string_view value)>;
     virtual Result<void, LogFault> ingest(const std::function<void(const RowSink& sink)>& rows) = 0;
+    // The same for rows that come one by one. By default they gather in memory for `ingest`.
+    virtual std::unique_ptr<Ingestion> begin_ingestion();
+    // Deletes the files that have only rows with `first <= key <= last`. That holds up no write,
+    // and is far cheaper than `erase`, which must follow if rows are left. Any thread.
+    virtual Result<void, LogFault> delete_files(Family /*family*/, std::string_view /*first*/,
+                                                std::string_view /*last*/) {
+        return {};
+    }
     // Takes the rows with `from <= key < until` away; durable only with the next append.
     virtual Result<void, LogFault> erase(Family family, std::string_view from,
                                          std::string_view until) = 0;

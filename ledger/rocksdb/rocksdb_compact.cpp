@@ -150,18 +150,6 @@ Result<bool, LogFault> purge_files(rocksdb::DB& database,
     return fault_of("purge", database.GetName(), status);
 }
 
-void reclaim_soon(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* column, std::string_view from,
-                  std::string_view until) {
-    constexpr std::uint64_t bytes_min = std::uint64_t{8} * 1024 * 1024;
-    const rocksdb::Range range(from, until);
-    std::uint64_t bytes = 0;
-    if (!database.GetApproximateSizes(column, &range, 1, &bytes).ok() || bytes < bytes_min) return;
-    rocksdb::FlushOptions how;
-    how.wait = false;
-    how.allow_write_stall = true;
-    (void)database.Flush(how, column);  // if the disk has failed, the next write says so
-}
-
 std::vector<std::string> outdated_files(rocksdb::DB& database) {
     std::vector<std::string> files;
     // Where nobody can tell, it is not said that there are none.

@@ -6,7 +6,6 @@
 #include "ledger/rocksdb/rocksdb_scan.hpp"
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace rocksdb {
@@ -28,11 +27,6 @@ Result<bool, LogFault> compact_columns(rocksdb::DB& database,
 // so it needs no record of what was deleted, not even after a crash.
 Result<bool, LogFault> purge_files(rocksdb::DB& database,
                                    const std::vector<rocksdb::ColumnFamilyHandle*>& columns);
-
-// Has the files of a large erased range deleted in the background. Otherwise they stay until the
-// column's next flush, and a purge that causes it has to wait until all of them were read.
-void reclaim_soon(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* column, std::string_view from,
-                  std::string_view until);
 
 // The files in order and the write-ahead logs that lie in the directory, and that the database has
 // no use for: readers hold them, or they are about to go. Also what is being written and does not

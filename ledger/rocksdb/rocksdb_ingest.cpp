@@ -9,6 +9,7 @@
 #include <rocksdb/options.h>
 #include <rocksdb/sst_file_writer.h>
 
+#include <atomic>
 #include <cassert>
 #include <filesystem>
 #include <memory>
@@ -20,16 +21,8 @@ namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view ingest_prefix = "ingest-";
-
-// One that a kill has left may be the same file as one of the database's, by another name.
-void remove_ingest_files(const std::string& directory) {
-    std::error_code error, ignored;
-    for (std::filesystem::directory_iterator file(directory, error), end; !error && file != end;
-         file.increment(error)) {
-        if (file->path().filename().string().starts_with(ingest_prefix))
-            std::filesystem::remove(file->path(), ignored);
-    }
-}
+// An erasure rewrites each file of a snapshot that holds an erased value.
+constexpr std::uint64_t small_ingested_file_bytes = std::uint64_t{4} * 1024 * 1024;
 
 // RocksDB would stop all commits while it flushes the rows in memory that overlap an ingested file.
 // Flushing first leaves it only the rows that arrive meanwhile.
@@ -46,90 +39,101 @@ rocksdb::Status flush_overlapping(rocksdb::DB& database, rocksdb::ColumnFamilyHa
     return database.Flush(at_once, column);
 }
 
-// Writes one file for each family that has rows. After the first failure nothing more is written.
-class FamilyFiles {
+// After the first failure nothing more is written.
+class FileIngestion final : public Ingestion {
 public:
-    FamilyFiles(rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-                std::string directory)
+    FileIngestion(rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+                  std::string directory)
         : database_(database), columns_(columns), directory_(std::move(directory)) {}
 
-    void add(Family family, std::string_view key, std::string_view value) {
-        if (!status_.ok()) return;
-        if (!writer_ || family != family_) begin(family);
+    // Files that the database has taken no longer have these names.
+    ~FileIngestion() override {
+        writer_.reset();
+        for (const rocksdb::IngestExternalFileArg& family : families_)
+            for (const std::string& path : family.external_files)
+                (void)database_.GetEnv()->DeleteFile(path);
+    }
+
+    void add(Family family, std::string_view key, std::string_view value) override {
+        constexpr std::size_t rows_per_turn = 64;
+        if (++rows_ % rows_per_turn == 0) give_way();
+        const bool is_full = writer_ && has_small_files(column_of(family)) &&
+                             writer_->FileSize() >= small_ingested_file_bytes;
+        if (status_.ok() && (!writer_ || family != family_ || is_full)) begin_file(family);
         if (!status_.ok()) return;
         status_ = family == Family::usage ? writer_->Merge(key, value) : writer_->Put(key, value);
     }
 
-    // All files become the database's, or none does.
-    rocksdb::Status take_in() {
-        end();
-        if (!status_.ok() || files_.empty()) return status_;
-        for (std::size_t i = 0; i < files_.size(); ++i) {
-            status_ = flush_overlapping(database_, files_[i].column_family, contents_[i]);
-            if (!status_.ok()) return status_;
-        }
+    Result<void, LogFault> finish() override {
+        end_file();
+        for (const auto& [column, file] : files_)
+            if (status_.ok()) status_ = flush_overlapping(database_, column, file);
         // The files must not outlive a crash that takes the events from which they were made.
-        status_ = database_.SyncWAL();
-        if (!status_.ok()) return status_;
-        return database_.IngestExternalFiles(files_);
+        if (status_.ok() && !files_.empty()) status_ = database_.SyncWAL();
+        if (status_.ok() && !files_.empty()) status_ = database_.IngestExternalFiles(families_);
+        if (status_.ok()) return {};
+        return fault_of("ingest into", directory_, status_);
     }
 
 private:
-    void begin(Family family) {
-        assert(!writer_ || family_ < family);
-        end();
+    void begin_file(Family family) {
+        assert(!writer_ || family_ <= family);
+        end_file();
         if (!status_.ok()) return;
-        family_ = family;
         rocksdb::ColumnFamilyHandle* const column =
             columns_[static_cast<std::size_t>(column_of(family))];
-        path_ = directory_ + "/" + std::string(ingest_prefix) + column->GetName() + ".sst";
+        if (families_.empty() || family != family_) {
+            rocksdb::IngestExternalFileArg& added = families_.emplace_back();
+            added.column_family = column;
+            added.options.move_files = true;
+            // Only RocksDB before 5.16 needs it, and commits would wait while each file is changed,
+            // synced and read again for its checksum.
+            added.options.write_global_seqno = false;
+        }
+        family_ = family;
+        static std::atomic<std::uint64_t> files_begun{0};
+        const std::string& path = families_.back().external_files.emplace_back(
+            directory_ + "/" + std::string(ingest_prefix) + std::to_string(++files_begun) + "-" +
+            column->GetName() + ".sst");
         const rocksdb::Options options = database_.GetOptions(column);
         writer_ =
             std::make_unique<rocksdb::SstFileWriter>(rocksdb::EnvOptions(options), options, column);
-        status_ = writer_->Open(path_);
+        status_ = writer_->Open(path);
     }
 
-    void end() {
+    void end_file() {
         if (!writer_ || !status_.ok()) return;
-        status_ = writer_->Finish(&contents_.emplace_back());
+        files_.push_back({families_.back().column_family, {}});
+        status_ = writer_->Finish(&files_.back().second);
         writer_.reset();
-        rocksdb::IngestExternalFileArg& file = files_.emplace_back();
-        file.column_family = columns_[static_cast<std::size_t>(column_of(family_))];
-        file.external_files = {path_};
-        file.options.move_files = true;
-        // Only RocksDB before 5.16 needs it, and commits would wait while each file is changed,
-        // synced and read again for its checksum.
-        file.options.write_global_seqno = false;
     }
 
     rocksdb::DB& database_;
     const std::vector<rocksdb::ColumnFamilyHandle*>& columns_;
     const std::string directory_;
     Family family_{};
-    std::string path_;
+    std::size_t rows_ = 0;
     std::unique_ptr<rocksdb::SstFileWriter> writer_;
-    std::vector<rocksdb::IngestExternalFileArg> files_;
-    std::vector<rocksdb::ExternalSstFileInfo> contents_;  // of each of files_
+    std::vector<rocksdb::IngestExternalFileArg> families_;
+    std::vector<std::pair<rocksdb::ColumnFamilyHandle*, rocksdb::ExternalSstFileInfo>> files_;
     rocksdb::Status status_;
 };
 
 }  // namespace
 
-Result<void, LogFault> ingest_rows(rocksdb::DB& database,
-                                   const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-                                   const std::string& directory,
-                                   const std::function<void(const EventLog::RowSink& sink)>& rows) {
-    remove_ingest_files(directory);
-    FamilyFiles files(database, columns, directory);
-    constexpr std::size_t rows_per_turn = 64;
-    std::size_t count = 0;
-    rows([&](Family family, std::string_view key, std::string_view value) {
-        if (++count % rows_per_turn == 0) give_way();
-        files.add(family, key, value);
-    });
-    const rocksdb::Status status = files.take_in();
-    if (status.ok()) return {};
-    return fault_of("ingest into", directory, status);
+std::unique_ptr<Ingestion> ingestion_into(rocksdb::DB& database,
+                                          const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+                                          const std::string& directory) {
+    return std::make_unique<FileIngestion>(database, columns, directory);
+}
+
+void remove_ingest_files(const std::string& directory) {
+    std::error_code error, ignored;
+    for (std::filesystem::directory_iterator file(directory, error), end; !error && file != end;
+         file.increment(error)) {
+        if (file->path().filename().string().starts_with(ingest_prefix))
+            std::filesystem::remove(file->path(), ignored);
+    }
 }
 
 }}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 #include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 
-#include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -16,11 +16,14 @@ class DB;
 
 namespace keyledger { inline namespace ledger {
 
-// EventLog::ingest. `columns` are the handles in the order of Column. The files are made in
-// `directory`, the database's own; what an earlier call that was cut short left there is removed.
-Result<void, LogFault> ingest_rows(rocksdb::DB& database,
-                                   const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-                                   const std::string& directory,
-                                   const std::function<void(const EventLog::RowSink& sink)>& rows);
+// `columns` are the handles in the order of Column. The files are made in `directory`, the
+// database's own.
+std::unique_ptr<Ingestion> ingestion_into(rocksdb::DB& database,
+                                          const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+                                          const std::string& directory);
+
+// Removes the files that a crash has left, while no ingestion is under way. They may hold values
+// that are erased later, or be a file of the database by another name.
+void remove_ingest_files(const std::string& directory);
 
 }}  // namespace keyledger::ledger

@@ -10,12 +10,13 @@
 #include "ledger/rocksdb/rocksdb_leaves.hpp"
 #include "ledger/rocksdb/rocksdb_notes.hpp"
 #include "ledger/rocksdb/rocksdb_options.hpp"
-#include "ledger/rocksdb/rocksdb_order.hpp"
 #include "ledger/rocksdb/rocksdb_room.hpp"
 #include "ledger/rocksdb/rocksdb_scan.hpp"
+#include "ledger/rocksdb/rocksdb_wal.hpp"
 #include "ledger/rocksdb/rocksdb_writes.hpp"
 #include "ledger/values/ledger_format.hpp"
 
+#include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
 #include <rocksdb/write_batch.h>
@@ -39,8 +40,8 @@ rocksdb::WriteOptions write_of(Durability durability) {
 struct RocksdbLog::State {
     OpenOptions options;
     std::shared_ptr<LedgerTime> ledger_time = std::make_shared<LedgerTime>();
+    std::unique_ptr<rocksdb::Env> env;  // null if it only reads
     std::unique_ptr<rocksdb::DB> database;
-    LogsInOrder in_order;
     std::vector<rocksdb::ColumnFamilyDescriptor> families;
     Handles columns;  // of them, in the order of Column
     KnownKeys known_keys;
@@ -99,7 +100,10 @@ Result<void, LogFault> RocksdbLog::State::open_database() {
     }
     const auto notes = std::make_shared<RecoveryNotes>();
     settings.info_log = info_log(options, notes);
-    settings.listeners.push_back(in_order.listener());
+    if (options.mode != OpenOptions::Mode::read_only) {
+        env = writing_logs_behind(*settings.env, options.directory);
+        settings.env = env.get();
+    }
     make_background_threads(settings);
     families = column_families(options, ledger_time);
     std::vector<rocksdb::ColumnFamilyDescriptor> opened_as = families;
@@ -114,7 +118,8 @@ Result<void, LogFault> RocksdbLog::State::open_database() {
             : rocksdb::DB::Open(settings, options.directory, opened_as, &columns, &opened);
     database.reset(opened);
     if (!status.ok()) return open_fault(options.directory, status, *notes);
-    if (options.mode != OpenOptions::Mode::read_only) in_order.begin(*database);
+    // Only now does this process hold the lock.
+    if (env) remove_ingest_files(options.directory);
     return {};
 }
 
@@ -238,16 +243,16 @@ Result<void, LogFault> RocksdbLog::put(const std::vector<Row>& rows) {
     return state_->write(writes, unsynced_write(), "write to");
 }
 
-bool RocksdbLog::is_congested(Family family) const {
-    std::uint64_t full_buffers = 0;
-    state_->database->GetIntProperty(state_->column(family),
-                                     rocksdb::DB::Properties::kNumImmutableMemTable, &full_buffers);
-    const auto& options = state_->families[static_cast<std::size_t>(column_of(family))].options;
-    return std::cmp_greater_equal(2 * full_buffers, options.max_write_buffer_number);
+Result<void, LogFault> RocksdbLog::ingest(const std::function<void(const RowSink& sink)>& rows) {
+    const std::unique_ptr<Ingestion> ingestion = begin_ingestion();
+    rows([&](Family family, std::string_view key, std::string_view value) {
+        ingestion->add(family, key, value);
+    });
+    return ingestion->finish();
 }
 
-Result<void, LogFault> RocksdbLog::ingest(const std::function<void(const RowSink& sink)>& rows) {
-    return ingest_rows(*state_->database, state_->columns, state_->options.directory, rows);
+std::unique_ptr<Ingestion> RocksdbLog::begin_ingestion() {
+    return ingestion_into(*state_->database, state_->columns, state_->options.directory);
 }
 
 Result<void, LogFault> RocksdbLog::erase(Family family, std::string_view from,
@@ -255,10 +260,16 @@ Result<void, LogFault> RocksdbLog::erase(Family family, std::string_view from,
     if (!state_->write_status || from >= until) return state_->write_status;
     RocksdbWrites writes(state_->columns);
     writes.change({{family, std::string(from), std::string(until)}}, {});
-    TRY(state_->write(writes, unsynced_write(), "erase from"));
-    if (family == Family::snapshots)
-        reclaim_soon(*state_->database, state_->column(family), from, until);
-    return {};
+    return state_->write(writes, unsynced_write(), "erase from");
+}
+
+Result<void, LogFault> RocksdbLog::delete_files(Family family, std::string_view first,
+                                                std::string_view last) {
+    const rocksdb::Slice begin(first), end(last);
+    const rocksdb::Status status =
+        rocksdb::DeleteFilesInRange(state_->database.get(), state_->column(family), &begin, &end);
+    if (status.ok()) return {};
+    return fault_of("erase from", state_->options.directory, status);
 }
 
 Result<void, LogFault> RocksdbLog::change(const RowChanges& changes, Durability durability) {
@@ -392,11 +403,15 @@ Result<void, LogFault> RocksdbLog::write_out_sparingly() const {
 }
 
 Result<void, LogFault> RocksdbLog::copy_files(const std::string& directory) const {
+    const auto sync = [this]() -> Result<void, LogFault> {
+        const rocksdb::Status status = state_->database->SyncWAL();
+        if (status.ok()) return {};
+        return fault_of("copy", state_->options.directory, status);
+    };
+    TRY(sync());  // the newest writes may not be in their file yet
     TRY(copy_database(*state_->database, directory));
     // What was copied and not synced yet: a copy must hold nothing that a crash takes from here.
-    const rocksdb::Status status = state_->database->SyncWAL();
-    if (status.ok()) return {};
-    return fault_of("copy", state_->options.directory, status);
+    return sync();
 }
 
 }}  // namespace keyledger::ledger

@@ -62,7 +62,8 @@ struct DiskBytes {
 };
 
 // `append`, `put`, `erase`, `change`, `clear` and `compact` are called by one thread at a time; a
-// fault of one of them is final, and each later call gives it again. Cursors must be gone before
+// fault of one of them is final, and each later call gives it again. That of a deferred write may
+// show only in a later call. Cursors must be gone before
 // the log is.
 class RocksdbLog final : public EventLog {
 public:
@@ -86,8 +87,10 @@ public:
                        const std::function<bool(std::string_view key, std::string_view value)>&
                            visit) const override;
     Result<void, LogFault> put(const std::vector<Row>& rows) override;
-    bool is_congested(Family family) const override;
     Result<void, LogFault> ingest(const std::function<void(const RowSink& sink)>& rows) override;
+    std::unique_ptr<Ingestion> begin_ingestion() override;
+    Result<void, LogFault> delete_files(Family family, std::string_view first,
+                                        std::string_view last) override;
     Result<void, LogFault> erase(Family family, std::string_view from,
                                  std::string_view until) override;
     Result<void, LogFault> change(const RowChanges& changes, Durability durability) override;

@@ -359,7 +359,6 @@ rocksdb::DBOptions database_options(const OpenOptions& options) {
     // A file that is written out in one go at its end holds up the next commit, which waits for the
     // same disk. So its writer waits for each piece before it goes on.
     database.bytes_per_sync = written_out_bytes;
-    database.wal_bytes_per_sync = written_out_bytes;
     database.strict_bytes_per_sync = true;
 
     database.db_write_buffer_size = write_buffers_bytes_max;

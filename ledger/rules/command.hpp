@@ -582,6 +582,10 @@ struct Command : AnyCommand {
     ~Command();
 };
 
+// A check that was answered with yes may be answered with no after it: no node may go on with yes
+// when this is answered.
+bool may_take_away(const Command& command);
+
 // A command with the circumstances that its events will state.
 struct Submission {
     Command command;

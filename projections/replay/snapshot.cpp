@@ -103,6 +103,17 @@ bool load(const EventLog& log, const EndChunk& end, Tables& tables) {
     return true;
 }
 
+std::vector<std::uint64_t> old_snapshots(const EventLog& log, std::size_t keep) {
+    std::vector<std::uint64_t> old;
+    for (const FoundSnapshot& found : all_snapshots(log)) {
+        if (found.end && keep > 0)
+            --keep;
+        else
+            old.push_back(found.snapshot);
+    }
+    return old;
+}
+
 }  // namespace
 
 std::optional<std::vector<ChunkRecord>> records_in_chunk(std::string_view chunk) {
@@ -188,15 +199,15 @@ std::uint64_t newest_snapshot(const EventLog& log) {
     return 0;
 }
 
+Result<void, LogFault> delete_files_of_old_snapshots(EventLog& log, std::size_t keep) {
+    for (const std::uint64_t snapshot : old_snapshots(log, keep))
+        TRY(log.delete_files(Family::snapshots, snapshot_row_key(snapshot, 0),
+                             snapshot_row_key(snapshot, end_chunk)));
+    return {};
+}
+
 Result<void, LogFault> drop_old_snapshots(EventLog& log, std::size_t keep) {
-    std::size_t kept = 0;
-    for (const FoundSnapshot& found : all_snapshots(log)) {
-        if (found.end && kept < keep) {
-            ++kept;
-            continue;
-        }
-        TRY(drop_snapshot(log, found.snapshot));
-    }
+    for (const std::uint64_t snapshot : old_snapshots(log, keep)) TRY(drop_snapshot(log, snapshot));
     return {};
 }
 

@@ -12,7 +12,7 @@
 // `snapshot` is the first seq that the base does not hold. The end is numbered 0xffffffff;
 // `writing` is what the checksums of its chunks begin with (snapshot_rows.hpp), and `until` the
 // first seq that no record holds: without a right end, with a chunk that is missing or another, or
-// with fewer events, the snapshot is passed over. Chunks are written between batches, while the
+// with fewer events, the snapshot is passed over. Chunks are made between batches, while the
 // tables move on: a key's record may be newer than the base, and says of itself up to which event;
 // replay passes over what a record holds already.
 
@@ -77,5 +77,7 @@ std::uint64_t newest_snapshot(const EventLog& log);
 // Leaves the newest `keep` snapshots that have an end, and takes the others away, those that were
 // cut short too. Not while one is being written.
 Result<void, LogFault> drop_old_snapshots(EventLog& log, std::size_t keep);
+// Does most of that, and usually all, beside the thread that writes.
+Result<void, LogFault> delete_files_of_old_snapshots(EventLog& log, std::size_t keep);
 
 }}  // namespace keyledger::projections

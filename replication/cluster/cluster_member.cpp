@@ -588,6 +588,15 @@ void ClusterMember::show_report(ClusterNode& node) const {
 void ClusterMember::judge_disks() {
     const NodeId self{settings_.self.node};
     const DiskSpace own = hooks_.disk();
+    if (std::exchange(is_disk_stalled_, own.is_stalled()) != own.is_stalled()) {
+        if (is_disk_stalled_)
+            logger_.error(
+                "disk_stalled oldest_write_ms={} what=\"the disk doesn't finish a write, so "
+                "nothing is recorded here\"",
+                own.oldest_write.count());
+        else
+            logger_.info("disk_recovered");
+    }
     const auto disk_of = [&](NodeId node) {
         if (node == self) return own;
         const auto heard = reports_.find(node);
@@ -645,6 +654,7 @@ Standing ClusterMember::standing(const ClusterStatus& status) const {
     const bool is_far = clock_exchange_.round_trip(leader) > settings_.lease.slow_after;
     Standing standing{
         .is_member = status.is_member,
+        .is_silent = replica_.is_silent(),
         .votes = false,
         .is_clock_off = (clocks_.is_off() && !is_in_doubt) || was_refused(StaleReason::clock_off),
         .knows_leader = leader != no_node,

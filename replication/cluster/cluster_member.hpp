@@ -227,6 +227,7 @@ private:
     NodeReport own_report_;
     std::chrono::steady_clock::time_point reported_at_{};
     DiskRoom disk_room_;
+    bool is_disk_stalled_ = false;  // as the log has it
     std::chrono::steady_clock::time_point leads_since_{};
     std::uint32_t ticks_ = 0;
     bool asking_for_key_ = false;

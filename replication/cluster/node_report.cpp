@@ -32,11 +32,17 @@ void fields(auto& io, MaybeConst<NodeReport> auto& report) {
     io.require(is_utf8(report.version));
 
     Duration interval = report.backup_interval;
-    if (io.has_more(u64_bytes, interval > Duration{} || report.recorded_until)) io(interval);
+    Duration oldest_write = report.disk.oldest_write;
+    const bool has_write = oldest_write > Duration{};
+    if (io.has_more(u64_bytes, interval > Duration{} || report.recorded_until || has_write))
+        io(interval);
     if (Duration{} <= interval && interval < duration_max)
         io.derive(report.backup_interval, interval);
-    if (io.has_more(u64_bytes, report.recorded_until.has_value()))
+    if (io.has_more(u64_bytes, report.recorded_until || has_write))
         time_or_zero(io, report.recorded_until);
+    if (io.has_more(u64_bytes, has_write)) io(oldest_write);
+    if (Duration{} <= oldest_write && oldest_write < duration_max)
+        io.derive(report.disk.oldest_write, oldest_write);
 }
 
 std::string encode_report(const NodeReport& report) {

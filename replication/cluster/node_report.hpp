@@ -21,7 +21,7 @@ struct NodeReport {
 };
 
 //   level:u8 free_bytes:u64 size_bytes:u64 certificate_ends:u64 newest_backup:u64
-//   version_bytes:u8 version [backup_interval:u64 [recorded_until:u64 rest]]
+//   version_bytes:u8 version [backup_interval:u64 [recorded_until:u64 [oldest_write:u64 rest]]]
 //
 // Integers are big-endian; times are in milliseconds since 1970, or 0 if there is none. `rest` is
 // for what later versions may add, and is ignored.

@@ -6,6 +6,8 @@ std::string_view to_text(StaleReason reason) {
     switch (reason) {
         case StaleReason::not_a_member:
             return "not_a_member";
+        case StaleReason::disk_stalled:
+            return "disk_stalled";
         case StaleReason::clock_off:
             return "clock_off";
         case StaleReason::cut_off:
@@ -26,6 +28,7 @@ std::string_view to_text(StaleReason reason) {
 
 StaleReason stale_reason(const Standing& standing) {
     if (!standing.is_member) return StaleReason::not_a_member;
+    if (standing.is_silent) return StaleReason::disk_stalled;
     if (!standing.votes && standing.voters_reached == 0) return StaleReason::cut_off;
     if (2 * standing.voters_reached <= standing.voters) return StaleReason::no_majority;
     // Said by a leader that may be gone since; one that is there says it again.

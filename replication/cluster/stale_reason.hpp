@@ -9,6 +9,7 @@ namespace keyledger { inline namespace replication {
 
 enum class StaleReason : std::uint8_t {
     not_a_member,        // it was removed from the cluster
+    disk_stalled,        // it has fallen silent, because its disk finishes no write
     clock_off,           // its clock differs from the others': it will not lead either
     cut_off,             // it does not vote, and reaches no node that does
     no_majority,         // fewer voters can be reached than it takes to elect a leader
@@ -24,6 +25,7 @@ std::string_view to_text(StaleReason reason);
 // What a node knows of its own place in the cluster.
 struct Standing {
     bool is_member = true;
+    bool is_silent = false;  // see Replica::is_silent
     bool votes = true;
     bool is_clock_off = false;       // as the others' clocks have it, or the leader says
     std::size_t voters = 0;          // in the cluster

@@ -45,6 +45,12 @@ public:
     using Work = std::function<Result<void, LogFault>()>;
     virtual boost::asio::awaitable<Result<void, LogFault>> write(Work work) = 0;
 
+    // The batch in flight waits, and no write has ended for `disk_stalled_after`.
+    virtual bool is_stalled() const { return false; }
+    // Whether a change that restricts access has waited so long that checks must not go on without
+    // it. An only voter then gives up its read lease, and grants none.
+    virtual void set_overdue(bool /*is_overdue*/) {}
+
     // Nothing more comes: lets the context run out.
     virtual void stop() = 0;
 };

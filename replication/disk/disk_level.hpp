@@ -4,6 +4,7 @@
 #include "ledger/rules/rejection.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -33,10 +34,17 @@ inline std::string_view to_text(DiskLevel level) {
     return "";
 }
 
+// A disk whose oldest unfinished write is so old is named in the log, by /readyz and by `doctor`.
+inline constexpr std::chrono::seconds disk_stalled_after{10};
+
 struct DiskSpace {
     DiskLevel level = DiskLevel::ok;
     std::uint64_t free_bytes = 0;
     std::uint64_t size_bytes = 0;  // 0: the system doesn't say how much there is
+    // The age of the ledger's oldest unfinished write or sync, where whoever tells knows it.
+    std::chrono::milliseconds oldest_write{};
+
+    bool is_stalled() const { return oldest_write >= disk_stalled_after; }
     bool operator==(const DiskSpace&) const = default;
 };
 

@@ -78,6 +78,10 @@ void HeldLease::hold_no_longer_alone() {
     end_.store(clock_.now() + settings_.length(), std::memory_order_release);
 }
 
+void HeldLease::expire() {
+    end_.store(std::min(end_.load(), clock_.now()), std::memory_order_release);
+}
+
 std::uint64_t HeldLease::give_up() {
     is_given_up_ = true;
     end_.store(never, std::memory_order_release);

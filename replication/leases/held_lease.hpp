@@ -45,6 +45,8 @@ public:
     // to others from then on. It then has the lease for its usual length.
     void hold_alone();
     void hold_no_longer_alone();
+    // Ends the lease now. Another may follow.
+    void expire();
 
     // Ends the lease, and takes no other. Call it once no check is running any more. Returns the
     // nonce of the last ask, for LeaseBook::give_back.

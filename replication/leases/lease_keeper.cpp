@@ -37,7 +37,9 @@ void LeaseKeeper::follow_role(const RaftStatus& status) {
     if (leads && !book_.leads()) book_.lead(links_.ever_members(), clock_.now());
     if (!leads && book_.leads()) book_.follow();
     const bool is_alone = members_.voters == std::vector{self_};
-    if (is_alone && leads && status.applied_own_term)
+    if (is_alone && replica_.is_silent())
+        held_.expire();
+    else if (is_alone && leads && status.applied_own_term)
         held_.hold_alone();
     else
         held_.hold_no_longer_alone();
@@ -56,7 +58,7 @@ bool LeaseKeeper::is_catching_up() {
 }
 
 void LeaseKeeper::ask_if_due(const RaftStatus& status) {
-    if (held_.is_given_up()) return;
+    if (held_.is_given_up() || replica_.is_silent()) return;
     if (status.leader == no_node || members_.voters == std::vector{self_}) return;
     if (status.leader == asked_ && clock_.now() < held_.next_ask()) return;
     if (is_catching_up()) return;
@@ -73,15 +75,19 @@ void LeaseKeeper::asked(NodeId node, std::uint64_t nonce) {
 }
 
 // For all that have asked by then. It ends with an answer or, within an election timeout, without.
+//
+// The leader answers a change only after it has applied it, so its own lease needs no more than
+// that. Other nodes need the commit index: one may have reported more than the leader has applied,
+// and have lost it in a crash since.
 void LeaseKeeper::begin_round() {
     const auto round = book_.begin_round();
     if (!round) return;
     const auto ticks = static_cast<std::uint32_t>(settings_.election_timeout / RaftCommitLog::tick);
-    replica_.confirm(ticks, [this, round = *round](std::optional<std::uint64_t> index) {
+    replica_.confirm_lead(ticks, [this, round = *round](std::optional<std::uint64_t> index) {
         if (!index) return book_.lose(round);
         for (const LeaseGrant& grant : book_.confirm(round, *index)) {
             if (grant.node == self_)
-                held_.granted(grant.nonce, grant.index);
+                held_.granted(grant.nonce, std::min(grant.index, replica_.applied()));
             else
                 links_.grant(grant);
         }
@@ -93,7 +99,7 @@ void LeaseKeeper::begin_round() {
 void LeaseKeeper::given_back(NodeId node, std::uint64_t term, std::uint64_t nonce) {
     const RaftStatus status = replica_.engine().status();
     if (term != status.term) return;
-    // The others hear of a new leader while its first step still waits for the disk.
+    // This message may come before the step that follows the election.
     follow_role(status);
     book_.give_back(node, nonce);
     answer();

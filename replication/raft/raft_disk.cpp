@@ -186,18 +186,12 @@ Row RaftDisk::store_applied(std::uint64_t index, std::uint64_t next_seq) {
     return numbers_row(applied_key, {index, next_seq});
 }
 
-Result<RaftWrite, LogFault> RaftDisk::compact(std::uint64_t through) {
+RaftWrite RaftDisk::compact(std::uint64_t through, std::uint64_t term) {
     assert(through > bounds_.base_index && through <= bounds_.last_index);
-    const std::string key = entry_key(through);
-    const auto value = log_->row(Family::raft, key);
-    if (!value) return entry_fault(through, "is missing");
-    const auto entry = decode_entry(key, *value);
-    if (!entry) return entry_fault(through, "is damaged");
-
     RaftWrite write;
     write.changes.erased.push_back(entries_range(bounds_.base_index + 1, through + 1));
     bounds_.base_index = through;
-    bounds_.base_term = entry->term;
+    bounds_.base_term = term;
     write.changes.written.push_back(row_of(bounds_));
     return write;
 }

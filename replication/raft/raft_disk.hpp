@@ -27,7 +27,7 @@ struct RaftWrite {
     Durability durability = Durability::deferred;
 };
 
-// Lives on the ledger thread, and reads only in `open`, `load` and `compact`. What the other calls
+// Lives on the ledger thread, and reads only in `open` and `load`. What the other calls
 // return has to be written in the order of the calls; the answers here are of when all of it is.
 // After a write that failed it is of no use: the process ends. `log` outlives it.
 class RaftDisk {
@@ -42,7 +42,7 @@ public:
     // For the engine's start, when the state is that of `applied`, which the log reaches to.
     Result<RaftStored, LogFault> load(std::uint64_t applied) const;
 
-    // Step 2 of a ready (raft_engine.hpp).
+    // A ready's snapshot, hard state and entries.
     RaftWrite store(const RaftReady& ready);
     // The same for a ready whose only entry is applied in the same change: the log is left empty,
     // with that entry as its base.
@@ -51,9 +51,9 @@ public:
     Row store_members(const Members& members, std::uint64_t index);
     // To be written with the state as of `index`, in the same change.
     Row store_applied(std::uint64_t index, std::uint64_t next_seq);
-    // Takes the entries up to this one away, which the log holds. To be written after the state of
-    // that index or a later one.
-    Result<RaftWrite, LogFault> compact(std::uint64_t through);
+    // Takes the entries up to this one away, which the log holds with this term. To be written
+    // after the state of that index or a later one.
+    RaftWrite compact(std::uint64_t through, std::uint64_t term);
 
     std::uint64_t base_index() const { return bounds_.base_index; }
     std::uint64_t last_index() const { return bounds_.last_index; }

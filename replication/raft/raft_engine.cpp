@@ -70,15 +70,15 @@ CommittedEntry committed_of(const engine_entry& entry) {
 
 RaftMessage message_of(const engine_message& message) {
     return {.to = NodeId{message.to},
-            .after_sync = message.after_sync != 0,
-            .acknowledges = message.acknowledges != 0,
             .snapshot_index = message.snapshot_index,
             .bytes = string_of(message.bytes)};
 }
 
 RaftReady ready_of(const engine_ready& from) {
     RaftReady ready;
+    ready.number = from.number;
     ready.must_sync = from.must_sync != 0;
+    ready.commits_itself = from.commits_itself != 0;
     if (from.has_snapshot != 0)
         ready.snapshot = RaftSnapshot{.index = from.snapshot.index,
                                       .term = from.snapshot.term,
@@ -90,12 +90,7 @@ RaftReady ready_of(const engine_ready& from) {
                                      .commit = from.hard_state.commit};
     for (const auto& entry : std::span(from.entries, from.entries_count))
         ready.entries.push_back(entry_of(entry));
-    for (const auto& entry : std::span(from.committed, from.committed_count))
-        ready.committed.push_back(committed_of(entry));
-    for (const auto& message : std::span(from.messages, from.messages_count))
-        ready.messages.push_back(message_of(message));
-    for (const auto& read : std::span(from.reads, from.reads_count))
-        ready.reads.push_back({.context = string_of(read.context), .index = read.index});
+    if (from.has_committed != 0) ready.committed = committed_of(from.committed);
     return ready;
 }
 
@@ -241,6 +236,18 @@ RaftAnswer RaftEngine::compact(std::uint64_t through) {
     return answer_of(engine_compact(handle_, through));
 }
 
+RaftOutput RaftEngine::take_output() {
+    RaftOutput output;
+    engine_output from{};
+    if (seen_->status.has_output == 0 || engine_take_output(handle_, &from) != engine_done)
+        return output;
+    for (const auto& message : std::span(from.messages, from.messages_count))
+        output.messages.push_back(message_of(message));
+    for (const auto& read : std::span(from.reads, from.reads_count))
+        output.reads.push_back({.context = string_of(read.context), .index = read.index});
+    return output;
+}
+
 std::optional<RaftReady> RaftEngine::take_ready() {
     if (seen_->status.has_ready == 0) return std::nullopt;
     engine_ready ready{};
@@ -250,6 +257,10 @@ std::optional<RaftReady> RaftEngine::take_ready() {
 
 RaftAnswer RaftEngine::advance() {
     return answer_of(engine_advance(handle_));
+}
+
+RaftAnswer RaftEngine::synced(std::uint64_t ready) {
+    return answer_of(engine_synced(handle_, ready));
 }
 
 RaftStatus RaftEngine::status() const {

@@ -1,14 +1,7 @@
 #pragma once
-// Consensus as a machine without thread, clock or I/O: ticks, messages and proposals go in, and
-// what must be stored, sent and applied comes out in a RaftReady.
-//
-// The order that its owner keeps, for each ready:
-//   1. send the messages that need not wait;
-//   2. store snapshot, hard state and entries in one write, synced if `must_sync`;
-//   3. when that is durable, send the other messages, and apply the committed entries in order;
-//   4. `advance`. Only then is there another ready.
-// Between 2 and 4 ticks, messages and proposals may go in. engine/engine.h says when 3 and 4
-// needn't wait for the sync.
+// Consensus as a machine without thread, clock or I/O. Ticks, messages and proposals go in at any
+// time. What is to be sent comes out in a RaftOutput, and what is to be stored and applied in a
+// RaftReady. engine/engine.h has the order that its owner keeps.
 
 #include "ledger/base/result.hpp"
 #include "replication/raft/raft_types.hpp"
@@ -52,8 +45,6 @@ struct RaftStored {
 
 struct RaftMessage {
     NodeId to = no_node;
-    bool after_sync = true;     // must not leave before its ready is durable
-    bool acknowledges = false;  // tells the leader that this node has stored entries
     // Not 0: the receiver wants the state as of this index beside the message; afterwards the
     // sender calls `report_snapshot`.
     std::uint64_t snapshot_index = 0;
@@ -71,13 +62,19 @@ struct CommittedEntry {
     std::optional<MemberChange> change;  // of one of that kind
 };
 
+// One write.
 struct RaftReady {
+    std::uint64_t number = 0;  // from 1 on, for `synced`
     bool must_sync = false;
+    bool commits_itself = false;  // as an only voter does: the sync must come before `advance`
     std::optional<RaftSnapshot> snapshot;  // replaces log and state, which the owner has fetched
     std::optional<HardState> hard_state;
     std::vector<RaftEntry> entries;  // replace all in the log from the first's index on
-    std::vector<CommittedEntry> committed;
-    std::vector<RaftMessage> messages;
+    std::optional<CommittedEntry> committed;  // the next to apply
+};
+
+struct RaftOutput {
+    std::vector<RaftMessage> messages;  // may all leave at once
     std::vector<ReadAnswer> reads;
 };
 
@@ -151,10 +148,14 @@ public:
     // Forgets the entries up to this one, which is applied. Who needs them gets a snapshot.
     RaftAnswer compact(std::uint64_t through);
 
+    // Empty if there is nothing to say, or the engine is broken.
+    RaftOutput take_output();
     // Nothing if there is nothing to do, a ready is under way, or the engine is broken.
     std::optional<RaftReady> take_ready();
     // Refused if no ready is under way.
     RaftAnswer advance();
+    // The readies up to this one are durable. Refused unless it was advanced.
+    RaftAnswer synced(std::uint64_t ready);
 
     // Both say nothing (all 0, no members) where the engine is broken. The status costs no call
     // into the engine.

@@ -29,13 +29,6 @@ void ReadRounds::applied(std::uint64_t index) {
     for (Waiting& waiting : std::exchange(in_round_, {})) waiting.confirmed(confirmed_at);
 }
 
-void ReadRounds::confirm_all(std::uint64_t index) {
-    std::move(asking_.begin(), asking_.end(), std::back_inserter(in_round_));
-    asking_.clear();
-    index_ = index;
-    applied(index);
-}
-
 void ReadRounds::tick() {
     if (context_ && !index_ && ++age_ > round_ticks_max_) {
         context_.reset();

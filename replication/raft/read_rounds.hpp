@@ -29,8 +29,6 @@ public:
     void answered(std::string_view context, std::uint64_t index);
     // Ends the round if it was answered and that index is applied.
     void applied(std::uint64_t index);
-    // Confirms all that wait, where no other node has a say.
-    void confirm_all(std::uint64_t index);
     void tick();
 
 private:

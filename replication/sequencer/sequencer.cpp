@@ -12,6 +12,7 @@
 #include "replication/commit/readings.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/sequencer/history_readers.hpp"
+#include "replication/sequencer/snapshot_keeper.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -33,11 +34,10 @@ namespace asio = boost::asio;
 
 namespace {
 
-// Fewer are replayed in a second. The time bounds what snapshots of a large ledger cost the disk.
-constexpr std::uint64_t events_worth_a_snapshot = 65'536;
-constexpr std::chrono::minutes snapshot_every{5};
-constexpr std::chrono::milliseconds congestion_pause{5};
-constexpr std::chrono::seconds room_looked_for_every{1};
+// Once a change that restricts access has waited so long, no check may pass without it.
+constexpr std::chrono::seconds restriction_overdue_after{15};
+// Of those whose clients have had an answer, and so no longer hold a connection.
+constexpr std::size_t stalled_restrictions_max = 1000;
 constexpr std::size_t events_freed_early = 1000;
 constexpr std::size_t long_import_keys = 250;
 // After so many, a command's answers are outdated again and again, and the ledger thread reads.
@@ -123,9 +123,18 @@ Sequencer::Sequencer(asio::io_context& context, EventLog& log, CommitLog& commit
       flush_(context),
       retell_(context),
       last_words_(context),
-      last_snapshot_(newest_snapshot(log)),
       kept_readings_(std::make_unique<Readings>()),
-      readers_(std::make_unique<HistoryReaders>(settings.history_threads)) {}
+      readers_(std::make_unique<HistoryReaders>(settings.history_threads)) {
+    const auto written = [this](std::uint64_t snapshot) {
+        logger_.info("snapshot_written seq={}", snapshot);
+        counts_.snapshots += 1;
+    };
+    snapshots_ = std::make_unique<SnapshotKeeper>(
+        context, log, commit_log, tables,
+        SnapshotKeeperSettings{settings.snapshot_every_events, settings.snapshots_kept,
+                               settings.has_snapshot_thread},
+        SnapshotLinks{[this] { return disks_().own; }, written, on_fault_});
+}
 
 Sequencer::~Sequencer() {
     *reads_cancelled_ = true;
@@ -145,7 +154,10 @@ asio::awaitable<void> Sequencer::run_turn() {
     if (turn.empty() && builder_.events().empty()) co_return;  // all are parked
 
     const auto began = std::chrono::steady_clock::now();
+    committing_ = &turn;
     const CommitLog::Committed committed = co_await commit_log_.commit(builder_.growing());
+    committing_ = nullptr;
+    if (is_overdue_) watch_stall();
     if (!committed) on_fault_(committed.error());
     const CommitOutcome outcome = *committed;
     if (outcome != CommitOutcome::committed) {
@@ -329,6 +341,7 @@ void Sequencer::resume(std::uint64_t parking) {
     parked_by_due_.erase(due);
     for (const std::string& subject : subjects) parked_by_subject_.erase(subject);
     parked_commands_ -= commands.size();
+    for (Waiting& waiting : commands) waiting.since = std::chrono::steady_clock::now();
     put_back(commands, 0);
     work_.cancel();
 }
@@ -381,21 +394,62 @@ bool Sequencer::has_work() {
 
 asio::awaitable<void> Sequencer::run() {
     while (!finished_) {
-        const bool works = has_work();
-        if (works) co_await run_turn();
-        const bool pauses = (snapshot_ || may_scrub()) && log_.is_congested(Family::snapshots);
-        if (!pauses) {
-            co_await write_snapshot_chunk();
-            if (may_scrub()) co_await scrub_snapshot_chunk();
-            if (works || snapshot_ || may_scrub()) continue;
+        if (has_work()) {
+            co_await run_turn();
+            snapshots_->look();
+            continue;
         }
         // Whoever makes work posts a wake-up to this thread, and so after this wait has begun.
-        work_.expires_at(pauses ? std::chrono::steady_clock::now() + congestion_pause
-                                : next_snapshot_at());
-        if (has_work()) continue;
-        if (!finished_) co_await work_.async_wait(as_tuple);
+        work_.expires_at(std::chrono::steady_clock::time_point::max());
+        co_await work_.async_wait(as_tuple);
     }
-    commit_log_.stop();
+}
+
+void Sequencer::run_until_end(asio::awaitable<void> loop) {
+    ++loops_running_;
+    asio::co_spawn(context_, std::move(loop), [this](const std::exception_ptr& thrown) {
+        rethrow(thrown);
+        if (--loops_running_ == 0) commit_log_.stop();
+    });
+}
+
+// While the disk is stalled, clients are told that nobody knows what will become of their changes.
+// Those that restrict access stay, once each, and take effect when the disk returns. The others are
+// dropped if they aren't decided yet, or retries would pile up. Checks have deadlines of their own.
+void Sequencer::watch_stall() {
+    const auto now = std::chrono::steady_clock::now();
+    const bool is_stalled = commit_log_.is_stalled();
+    const bool is_slow = committing_ && !committing_->empty() &&
+                         now - committing_->front().since >= std::chrono::seconds(1);
+    if (!is_stalled && !is_slow && !is_overdue_) return;
+    is_overdue_ = false;
+    std::set<Digest> slots;
+    std::size_t restrictions = 0;
+    const auto is_given_up = [&](Waiting& waiting) {
+        if (waiting.asker != Asker::client || waiting.checks) return false;
+        const bool restricts = may_take_away(waiting.submission->command);
+        is_overdue_ =
+            is_overdue_ || (restricts && now - waiting.since >= restriction_overdue_after);
+        if (!is_stalled) return false;
+        std::exchange(waiting.answer, [](const Submitted&) {})(Unavailable::outcome_unknown);
+        const std::optional<Idempotency>& repeatable = waiting.submission->idempotency;
+        if (!restricts || (repeatable && !slots.insert(repeatable->slot).second)) return true;
+        return ++restrictions > stalled_restrictions_max;
+    };
+    if (committing_) std::ranges::for_each(*committing_, is_given_up);
+    // An answer may submit something, so none is given under the lock.
+    std::vector<Waiting> queued, kept;
+    {
+        const std::scoped_lock lock(queue_mutex_);
+        queued.swap(queue_);
+        taken_ += queued.size();
+    }
+    for (Waiting& waiting : queued)
+        if (!is_given_up(waiting)) kept.push_back(std::move(waiting));
+    put_back(kept, 0);
+    answers_.send();
+    commit_log_.set_overdue(is_overdue_);
+    (void)has_work();  // updates the gauge
 }
 
 // What waited for this node to lead goes first.
@@ -441,11 +495,17 @@ asio::awaitable<Submitted> Sequencer::submit(std::unique_ptr<const Submission> s
     return await_reply<Submitted>(std::move(ask));
 }
 
-asio::awaitable<Submitted> Sequencer::submit_checks(const CheckBatch& checks) {
+asio::awaitable<Submitted> Sequencer::submit_checks(const CheckBatch& checks, Sender sender) {
     auto copy = std::make_unique<const CheckBatch>(checks);
-    auto ask = [this, asked = std::move(copy)](const Reply<Submitted>& reply) mutable {
+    auto ask = [this, sender, asked = std::move(copy)](const Reply<Submitted>& reply) mutable {
+        const auto uses =
+            std::ranges::count_if(asked->uses, [](const auto& use) { return use.has_value(); });
+        CheckBudget::Admission admission =
+            check_budget_.admit(sender == Sender::self ? 0 : static_cast<std::size_t>(uses));
+        if (!admission) return reply(Unavailable::queue_full);
         auto answer = [this, reply](Submitted&& result) { answers_.add(reply, std::move(result)); };
         Waiting waiting{nullptr, std::move(answer), Asker::client, std::move(asked)};
+        waiting.admission = std::move(admission);
         if (const auto refused = enqueue(waiting)) reply(*refused);
     };
     return await_reply<Submitted>(std::move(ask));
@@ -496,83 +556,13 @@ void Sequencer::start(std::function<void()> started, std::vector<Submission> uns
         submit_own(RecordStart{start}, std::move(recorded));
     }
     commit_log_.when_it_may_decide([this] { work_.cancel(); });
-    asio::co_spawn(context_, run(), rethrow);
+    run_until_end(run());
+    run_until_end(snapshots_->run());
     asio::co_spawn(context_, flush_uses_regularly(), rethrow);
 }
 
-std::uint64_t Sequencer::events_since_snapshot() const {
-    return tables_.next_seq() - last_snapshot_;
-}
-
-// A snapshot takes up to as much room as all keys do in memory.
-bool Sequencer::is_worth_a_snapshot() const {
-    return events_since_snapshot() >= events_worth_a_snapshot && disks_().own == DiskLevel::ok;
-}
-
-// After so many events; and after fewer when some time has passed, so that a start which follows
-// quiet hours need not replay what came before them.
-bool Sequencer::wants_snapshot() const {
-    if (scrubber_) return false;
-    if (events_since_snapshot() >= settings_.snapshot_every_events)
-        return disks_().own == DiskLevel::ok;
-    return is_worth_a_snapshot() &&
-           std::chrono::steady_clock::now() >= last_snapshot_at_ + snapshot_every;
-}
-
-std::chrono::steady_clock::time_point Sequencer::next_snapshot_at() const {
-    if (scrubber_) return std::chrono::steady_clock::now() + room_looked_for_every;
-    return is_worth_a_snapshot() ? last_snapshot_at_ + snapshot_every
-                                 : std::chrono::steady_clock::time_point::max();
-}
-
 void Sequencer::scrub_snapshots(const std::set<KeyId>& keys, std::function<void()> scrubbed) {
-    SnapshotScrubber scrubber(log_, tables_, keys);
-    asio::post(context_, [this, scrubber = std::move(scrubber), scrubbed = std::move(scrubbed)] {
-        scrubber_.emplace(scrubber);
-        scrubbed_ = scrubbed;
-        work_.cancel();
-    });
-}
-
-// A snapshot that is being written may already hold erased values, so it is finished first.
-bool Sequencer::may_scrub() const {
-    return scrubber_ && !snapshot_ && disks_().own == DiskLevel::ok;
-}
-
-asio::awaitable<void> Sequencer::scrub_snapshot_chunk() {
-    CommitLog::Work step = [this] { return scrubber_->step(); };
-    const Result<void, LogFault> stepped = co_await commit_log_.write(std::move(step));
-    if (!stepped) on_fault_(stepped.error());
-    if (!stepped || !scrubber_->is_done()) co_return;
-    scrubber_.reset();
-    last_snapshot_ = newest_snapshot(log_);  // a damaged one was dropped, and needs a successor
-    std::exchange(scrubbed_, nullptr)();
-}
-
-// Between batches, so that neither readers nor commits wait for a snapshot as a whole.
-asio::awaitable<void> Sequencer::write_snapshot_chunk() {
-    // What was written of it goes with the next one.
-    if (snapshot_ && disks_().own >= DiskLevel::critical) snapshot_.reset();
-    if (!snapshot_ && !wants_snapshot()) co_return;
-    if (!snapshot_ || snapshot_->is_outdated()) {
-        last_snapshot_ = tables_.next_seq();
-        last_snapshot_at_ = std::chrono::steady_clock::now();
-        snapshot_.emplace(tables_);
-    }
-    std::optional<Row> row = snapshot_->next();
-    if (row) {
-        const std::vector<Row> rows{std::move(*row)};
-        CommitLog::Work put = [this, &rows] { return log_.put(rows); };
-        const Result<void, LogFault> written = co_await commit_log_.write(std::move(put));
-        if (!written) on_fault_(written.error());
-        co_return;
-    }
-    logger_.info("snapshot_written seq={}", snapshot_->snapshot());
-    snapshot_.reset();
-    counts_.snapshots += 1;
-    CommitLog::Work drop = [this] { return drop_old_snapshots(log_, settings_.snapshots_kept); };
-    const Result<void, LogFault> dropped = co_await commit_log_.write(std::move(drop));
-    if (!dropped) on_fault_(dropped.error());
+    snapshots_->scrub(keys, std::move(scrubbed));
 }
 
 // What a node itself has to say, and how its sequencer sees to it that it is said: uses, reads of
@@ -621,6 +611,7 @@ asio::awaitable<void> Sequencer::flush_uses_regularly() {
         do {
             flush_.expires_at(std::min(due, Steady::now() + count_rows_every));
             co_await flush_.async_wait(as_tuple);
+            watch_stall();
         } while (!stopping_ && Steady::now() < due &&
                  uses_.rows_waiting() < settings_.flush_limits.rows_wanted);
         if (stopping_) continue;
@@ -818,6 +809,7 @@ void Sequencer::leave_unsaid() {
 
 void Sequencer::end() {
     finished_ = true;
+    snapshots_->stop();
     work_.cancel();
     retell_.cancel();
     last_words_.cancel();

@@ -4,8 +4,6 @@
 #include "ledger/base/result.hpp"
 #include "ledger/rules/command.hpp"
 #include "ledger/rules/rejection.hpp"
-#include "projections/replay/snapshot.hpp"
-#include "projections/replay/snapshot_scrubber.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/async/reply.hpp"
 #include "replication/commit/batch_builder.hpp"
@@ -13,6 +11,7 @@
 #include "replication/commit/unavailable.hpp"
 #include "replication/disk/disk_level.hpp"
 #include "replication/leases/quota_purses.hpp"
+#include "replication/sequencer/check_budget.hpp"
 #include "replication/sequencer/flush_pace.hpp"
 #include "replication/sequencer/flush_parts.hpp"
 #include "replication/sequencer/read_batcher.hpp"
@@ -41,9 +40,10 @@
 namespace keyledger { inline namespace replication {
 
 class HistoryReaders;
+class SnapshotKeeper;
 
 struct SequencerSettings {
-    std::size_t queue_max = 100'000;        // commands that wait; more are refused
+    std::size_t queue_max = 100'000;        // commands that wait, and checks; more are refused
     std::size_t batch_events_max = 20'000;  // a batch ends with the command that reaches it
     std::size_t batch_bytes_max = 4 * 1024 * 1024;
     Duration flush_interval = std::chrono::milliseconds(100);  // a use is committed within it
@@ -51,6 +51,7 @@ struct SequencerSettings {
     std::optional<FlushPace> flush_pace{};  // a server without peers needs none
     std::uint64_t snapshot_every_events = 1'000'000;
     std::size_t snapshots_kept = 2;
+    bool has_snapshot_thread = false;
     std::uint64_t node = 0;
     std::uint32_t format = ledger_format_newest;  // up to which this node goes
     std::vector<NodeSetting> recorded{};
@@ -106,8 +107,12 @@ public:
     // it.
     boost::asio::awaitable<Submitted> submit(Submission submission);
     boost::asio::awaitable<Submitted> submit(std::unique_ptr<const Submission> submission);
-    // The same for a node's checks. They get no Rejection.
-    boost::asio::awaitable<Submitted> submit_checks(const CheckBatch& checks);
+    // The same for a node's checks. They get no Rejection. Those of this node were admitted to the
+    // budget when they arrived, and those of others are now.
+    enum class Sender : std::uint8_t { self, other };
+    boost::asio::awaitable<Submitted> submit_checks(const CheckBatch& checks,
+                                                    Sender sender = Sender::other);
+    const CheckBudget& check_budget() const { return check_budget_; }
 
     // Reads of the history and admin requests: recorded with the next flush of uses. Any thread.
     ReadBatcher& reads() { return reads_; }
@@ -161,6 +166,9 @@ private:
         std::unique_ptr<const CheckBatch> checks{};  // in place of a submission
         std::shared_ptr<Readings> readings{};        // once it has been parked
         int rounds = 0;                              // of reading
+        // It has waited for the disk alone since then.
+        std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
+        CheckBudget::Admission admission{};
     };
     // The first command's questions are being read, and the others wait behind it.
     struct Parking {
@@ -191,13 +199,7 @@ private:
     void told(bool in_ledger);
     boost::asio::awaitable<void> run();
     boost::asio::awaitable<void> run_turn();
-    std::uint64_t events_since_snapshot() const;
-    bool is_worth_a_snapshot() const;
-    bool wants_snapshot() const;
-    std::chrono::steady_clock::time_point next_snapshot_at() const;
-    boost::asio::awaitable<void> write_snapshot_chunk();
-    bool may_scrub() const;
-    boost::asio::awaitable<void> scrub_snapshot_chunk();
+    void watch_stall();
     boost::asio::awaitable<void> flush_uses_regularly();
     void flush_uses();
     void hurry_use_round(std::uint64_t round);
@@ -214,6 +216,7 @@ private:
     void say_stop();
     void leave_unsaid();
     void end();
+    void run_until_end(boost::asio::awaitable<void> loop);
 
     boost::asio::io_context& context_;
     EventLog& log_;
@@ -230,6 +233,9 @@ private:
     BatchBuilder builder_;
     ReplyBatch answers_;  // to clients
     SequencerCounts counts_;
+    const CheckBudget check_budget_{settings_.queue_max};
+    std::vector<Waiting>* committing_ = nullptr;  // the turn whose batch is in flight
+    bool is_overdue_ = false;                     // as the commit log was told
 
     std::mutex queue_mutex_;  // guards the next three
     std::vector<Waiting> queue_;
@@ -261,11 +267,8 @@ private:
     std::optional<std::uint64_t> sealed_flush_;  // the last one with sealed overdrafts
     std::deque<std::unique_ptr<const Submission>> unshown_flushes_;  // oldest first
     std::uint64_t reads_said_ = 0, reads_recorded_ = 0;
-    std::uint64_t last_snapshot_ = 0;
-    std::chrono::steady_clock::time_point last_snapshot_at_ = std::chrono::steady_clock::now();
-    std::optional<SnapshotWriter> snapshot_;
-    std::optional<SnapshotScrubber> scrubber_;
-    std::function<void()> scrubbed_;
+    std::unique_ptr<SnapshotKeeper> snapshots_;
+    int loops_running_ = 0;  // that use the commit log
 
     std::map<std::uint64_t, Parking> parked_;  // by a rising number
     std::map<std::vector<KeyId>, std::uint64_t> parked_by_due_;

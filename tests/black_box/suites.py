@@ -7,6 +7,7 @@ FULL = (
     "crash_test",
     "cluster_faults",
     "slow_disks",
+    "stalled_disk",
     "stored_ledgers",
     "rolling_restart",
     "runbooks",

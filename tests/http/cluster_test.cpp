@@ -47,7 +47,8 @@ TEST_CASE("the cluster is told node by node, by the leader where it can be asked
         R"("peer":"192.0.2.2:8471","format":2,"appliedSeq":40,"lagMs":12,"live":true,)"
         R"("silentMs":3,"clockAheadMs":-5,"linkProblem":"it stopped responding",)"
         R"("version":"0.3.0","certificateExpiresAt":"2024-10-04T00:00:00.000Z",)"
-        R"("lastContactAt":null,"disk":{"freeBytes":5,"sizeBytes":100,"level":"critical"}}],)"
+        R"("lastContactAt":null,"disk":{"freeBytes":5,"sizeBytes":100,"level":"critical",)"
+        R"("oldestWriteSeconds":0}}],)"
         R"("newestBackupAt":"2022-01-08T00:00:00.000Z"})";
     CHECK(leader.ask("GET /v1/cluster").body ==
           R"({"clusterId":"test","term":7,"format":1,"leader":"1","self":"1","member":true,)" +

@@ -44,6 +44,28 @@ inline std::string why_not_made(NodeId node, const RaftStored& stored) {
     return made ? "" : made.error();
 }
 
+// Stores, applies and syncs all that there is. Returns the readies.
+inline std::vector<RaftReady> store_all(RaftEngine& engine) {
+    std::vector<RaftReady> readies;
+    while (auto ready = engine.take_ready()) {
+        REQUIRE(engine.advance() == RaftAnswer::done);
+        REQUIRE(engine.synced(ready->number) == RaftAnswer::done);
+        readies.push_back(*std::move(ready));
+    }
+    return readies;
+}
+
+// Returns how many messages there were.
+inline std::size_t pass_messages(RaftEngine& from, NodeId node, RaftEngine& to) {
+    std::size_t count = 0;
+    for (const RaftMessage& message : from.take_output().messages) {
+        if (message.to != node) continue;
+        REQUIRE(to.step(message.bytes) == RaftAnswer::done);
+        ++count;
+    }
+    return count;
+}
+
 class Engines {
 public:
     void add(NodeId node, const RaftStored& stored) {
@@ -88,14 +110,14 @@ public:
 
 private:
     bool run_once(NodeId node, RaftEngine& engine) {
-        auto ready = engine.take_ready();
-        if (!ready) return false;
-        for (RaftMessage& message : ready->messages) on_the_way_.emplace_back(std::move(message));
-        for (const auto& [entry, change] : ready->committed)
-            if (!change && !entry.data.empty()) applied_[node].push_back(entry.data);
-        for (ReadAnswer& read : ready->reads) reads_[node].push_back(std::move(read));
-        REQUIRE(engine.advance() == RaftAnswer::done);
-        return true;
+        const std::vector<RaftReady> readies = store_all(engine);
+        for (const RaftReady& ready : readies)
+            if (ready.committed && !ready.committed->change && !ready.committed->entry.data.empty())
+                applied_[node].push_back(ready.committed->entry.data);
+        RaftOutput output = engine.take_output();
+        for (RaftMessage& message : output.messages) on_the_way_.emplace_back(std::move(message));
+        for (ReadAnswer& read : output.reads) reads_[node].push_back(std::move(read));
+        return !readies.empty() || !output.messages.empty();
     }
 
     bool deliver() {

@@ -51,6 +51,7 @@ public:
 private:
     void written() {
         if (log_.empty()) return;
+        disk_->is_log_blocked.wait(true);
         const std::scoped_lock lock(disk_->mutex);
         disk_->unsynced.insert(log_);
         if (*disk_->unsynced.begin() != log_) disk_->out_of_order = true;

@@ -16,6 +16,8 @@ namespace keyledger {
 // What fails now, of all files' calls; while the log is open it may be changed on any thread.
 struct FailingDisk {
     std::atomic<bool> writes{false}, syncs{false}, reads{false};
+    // Writes to the write-ahead logs wait until this is cleared, and notified.
+    std::atomic<bool> is_log_blocked{false};
 
     // Of the write-ahead logs: those with bytes that were never synced, and whether anything was
     // written to one while an older one was among them.

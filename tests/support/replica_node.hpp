@@ -19,6 +19,16 @@ namespace keyledger {
 
 inline constexpr NodeId only_node{7};
 
+// Keeps what a replica hands out, for the test to do it or not.
+struct KeepingHost final : ReplicaHost {
+    void send(RaftMessage message) override { sent.push_back(std::move(message)); }
+    void begin(DiskJob job) override { jobs.push_back(std::move(job)); }
+    void stepped() override {}
+
+    std::vector<RaftMessage> sent;
+    std::vector<DiskJob> jobs;
+};
+
 // The only voter of a cluster, or a voter that hears of no other. A fault is thrown.
 class ReplicaNode {
 public:
@@ -35,12 +45,7 @@ public:
     }
 
     // All steps that there are to do.
-    void run() {
-        while (auto step = replica->begin()) {
-            if (step->writes()) check(step->write(log_));
-            check(replica->finish());
-        }
-    }
+    void run() { check(replica->run_alone()); }
 
     // What a batch of these commands came to, if that is known by then.
     std::optional<CommitOutcome> commit(const std::vector<Command>& commands) {

@@ -36,6 +36,12 @@ asio::awaitable<void> ask_into(Sequencer& sequencer, Submission submission, Answ
 
 // A failure arrives after a suspension, as it does from the disk thread.
 asio::awaitable<Result<void, LogFault>> HoldingCommitLog::write(Work work) {
+    while (writes_left_ == 0U) {
+        if (released_.expiry() != std::chrono::steady_clock::time_point::max())
+            released_.expires_at(std::chrono::steady_clock::time_point::max());
+        co_await released_.async_wait(asio::as_tuple(asio::use_awaitable));
+    }
+    if (writes_left_) --*writes_left_;
     Result<void, LogFault> written = work();
     const auto executor = released_.get_executor();
     if (!written) co_await asio::post(executor, asio::use_awaitable);
@@ -66,6 +72,7 @@ void HoldingCommitLog::lead(bool leads) {
 void HoldingCommitLog::release() {
     held_ = false;
     passes_ = 0;
+    writes_left_.reset();
     released_.cancel();
 }
 

@@ -31,6 +31,7 @@ public:
     }
     boost::asio::awaitable<Committed> commit(GrowingBatch& batch) override;
     boost::asio::awaitable<Result<void, LogFault>> write(Work work) override;
+    bool is_stalled() const override { return stalled; }
     void stop() override {}
 
     void hold() { held_ = true; }
@@ -38,9 +39,13 @@ public:
     // One batch, and no more.
     void release_one();
 
+    // Of the writes without events, only so many more go through until `release`.
+    void hold_writes_after(std::size_t count) { writes_left_ = count; }
+
     // From now on, whether it may decide.
     void lead(bool leads);
 
+    bool stalled = false;
     Result<void, LogFault> status;  // what each commit ends with
     // What the next commits come to, whether or not the events are in the log by then.
     CommitOutcome outcome = CommitOutcome::committed;
@@ -54,6 +59,7 @@ private:
     boost::asio::steady_timer released_;
     bool held_ = false;
     std::size_t passes_ = 0;
+    std::optional<std::size_t> writes_left_;
 };
 
 // What Sequencer::on_fault throws, since it must not return.

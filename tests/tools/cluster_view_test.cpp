@@ -253,6 +253,7 @@ TEST_CASE("the doctor names the cause for which a node is not ready, and the nex
         {"no_leader", "there is no leader yet", "wait"},
         {"leader_unreachable", "can't be reached", "repair the network"},
         {"catching_up", "it is catching up", "wait"},
+        {"disk_stalled", "its disk has stalled", "check the disk"},
     }));
     INFO(reason);
     const Finding finding =

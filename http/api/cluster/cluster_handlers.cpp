@@ -58,6 +58,8 @@ void write_disk(JsonWriter& writer, const DiskSpace& disk) {
         .field("freeBytes", disk.free_bytes)
         .field("sizeBytes", disk.size_bytes)
         .field("level", to_text(disk.level))
+        .field("oldestWriteSeconds",
+               std::chrono::floor<std::chrono::seconds>(disk.oldest_write).count())
         .end_object();
 }
 

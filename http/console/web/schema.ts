@@ -103,6 +103,7 @@ export type Cluster = {
     disk?: {
       freeBytes: number;
       sizeBytes: number;
+      oldestWriteSeconds?: number;
       level: "ok" | "low" | "critical";
     } | null;
   }[];

@@ -27,16 +27,20 @@ import (
 // Limits the bytes that a node is sent before it acknowledges any, to half of what its link queues.
 const fullMessagesInFlightMax = 32
 
+// With the default timeout, an election can then take eight seconds, which is two syncs of four.
+const electionDoublingsMax = 4
+
 type engine struct {
 	node          *raft.RawNode
 	id            uint64
 	entryBytesMax uint64
 	storage       *storage
-	ready         *raft.Ready      // under way: taken, and not yet advanced
-	memory        readyMemory      // what the ready under way points to
-	durable       *pb.HardState    // of the last ready that was advanced
+	pending       pending
+	ready         *ready           // under way: taken, and not yet advanced
+	memory        readyMemory      // what the last ready or output points to
 	timeoutNow    *pb.Message      // from the leader; waits until all that is committed is applied
 	snapshot      *pb.Message      // from the leader; waits until the ready under way is advanced
+	lastLedTerm   uint64           // the newest term whose leader this node knew
 	standsBack    uint32           // leaves elections to others for so many ticks without a leader
 	leaderless    uint32           // ticks since a leader was heard, or was this node
 	now           raft.BasicStatus // as the last call left it; asking the library allocates
@@ -50,7 +54,7 @@ type engine struct {
 type leadership struct {
 	term        uint64
 	lastIndex   uint64 // of the log, stored or not
-	changeIndex uint64 // of the last change of members that was proposed
+	changeIndex uint64 // of the last change of members that was proposed, or else of the first entry
 }
 
 // Runs a call for an engine, and shows what is so then. A panic of the library breaks the engine for
@@ -68,22 +72,38 @@ func call(handle C.uint64_t, body func(*engine) C.int32_t) (answer C.int32_t) {
 		}
 	}()
 	answer = body(e)
-	e.look()
-	if e.timeoutNow != nil {
-		e.standIfApplied()
-	}
-	if e.onlyVoter() == e.id {
-		e.answerItself()
-	}
+	e.settle()
 	e.show()
 	return answer
 }
 
+// Delivers all that is due to the library, and collects what follows from it.
+func (e *engine) settle() {
+	for {
+		e.release()
+		e.look()
+		if e.timeoutNow != nil {
+			e.standIfApplied()
+		}
+		if e.onlyVoter() == e.id {
+			e.answerItself()
+		}
+		if !e.node.HasReady() {
+			return
+		}
+		e.collect(e.node.Ready())
+	}
+}
+
 func (e *engine) look() {
 	e.now = e.node.BasicStatus()
+	if e.now.Lead != raft.None {
+		e.lastLedTerm = e.now.GetTerm()
+	}
 	if e.leads() && e.led.term != e.now.GetTerm() {
 		// A new leader matches the log that it was elected with, and has appended an empty entry.
-		e.led = leadership{term: e.now.GetTerm(), lastIndex: e.node.Status().Progress[e.id].Match + 1}
+		first := e.node.Status().Progress[e.id].Match + 1
+		e.led = leadership{term: e.now.GetTerm(), lastIndex: first, changeIndex: first}
 	}
 }
 
@@ -93,14 +113,18 @@ func (e *engine) leads() bool {
 
 func (e *engine) show() {
 	*e.status = C.engine_status{term: C.uint64_t(e.now.GetTerm()), leader: C.uint64_t(e.now.Lead),
-		commit: C.uint64_t(e.now.GetCommit()), applied: C.uint64_t(e.now.Applied),
+		commit: C.uint64_t(e.now.GetCommit()), applied: C.uint64_t(e.storage.applied),
 		transferring_to: C.uint64_t(e.now.LeadTransferee), role: C.uint32_t(e.now.RaftState)}
-	if e.appliedTerm() == e.now.GetTerm() {
-		e.status.applied_own_term = 1
+	e.status.applied_own_term = flag(e.storage.appliedTerm == e.now.GetTerm())
+	e.status.has_ready = flag(e.ready == nil && e.hasReady())
+	e.status.has_output = flag(len(e.pending.messages) > 0 || len(e.pending.reads) > 0)
+}
+
+func flag(is bool) C.int32_t {
+	if is {
+		return 1
 	}
-	if e.ready == nil && e.node.HasReady() {
-		e.status.has_ready = 1
-	}
+	return 0
 }
 
 // The caller's memory, which is valid only during the call.
@@ -163,6 +187,7 @@ func engine_create(config C.engine_config, stored C.engine_stored, status *C.eng
 		MaxInflightMsgs:           int(config.messages_in_flight_max),
 		MaxInflightBytes:          fullMessagesInFlightMax * uint64(config.message_entries_bytes_max),
 		MaxUncommittedEntriesSize: uint64(config.uncommitted_bytes_max),
+		AsyncStorageWrites:        true,
 		CheckQuorum:               true,
 		PreVote:                   true,
 		ReadOnlyOption:            raft.ReadOnlySafe,
@@ -177,8 +202,8 @@ func engine_create(config C.engine_config, stored C.engine_stored, status *C.eng
 		return C.engine_refused
 	}
 	e := &engine{node: node, id: uint64(config.node), entryBytesMax: uint64(config.entry_bytes_max),
-		storage: storage, durable: storage.hardState, status: status}
-	e.look()
+		storage: storage, lastLedTerm: storage.hardState.GetTerm(), status: status}
+	e.settle()
 	e.show()
 	*made = C.uint64_t(cgo.NewHandle(e))
 	return C.engine_done
@@ -202,6 +227,9 @@ func engine_tick(handle C.uint64_t) C.int32_t {
 		if e.leads() {
 			e.leaderless = 0
 		}
+		if e.leaderless%e.electionSlowdown() != 0 {
+			return C.engine_done
+		}
 		if e.leaderless > 0 && e.leaderless <= e.standsBack {
 			e.node.TickQuiesced() // counts the time; the next tick acts on it
 		} else {
@@ -209,6 +237,13 @@ func engine_tick(handle C.uint64_t) C.int32_t {
 		}
 		return C.engine_done
 	})
+}
+
+// By how much the election timer is slowed down. Each term without a leader is an election that has
+// failed, but for the newest. So the first election, and the wait for the second, have the usual pace.
+func (e *engine) electionSlowdown() uint32 {
+	elections := max(e.now.GetTerm()-e.lastLedTerm, 1)
+	return 1 << min(elections-1, electionDoublingsMax)
 }
 
 //export engine_stand_back
@@ -326,7 +361,7 @@ func engine_propose_change(handle C.uint64_t, kind C.uint32_t, node C.uint64_t) 
 			return C.engine_not_leader
 		}
 		// Where the library finds a change under way it commits an empty entry in silence.
-		if e.led.changeIndex > e.now.Applied || e.appliedTerm() != e.now.GetTerm() {
+		if e.led.changeIndex > e.now.Applied {
 			return C.engine_busy
 		}
 		types := map[C.uint32_t]pb.ConfChangeType{C.engine_add_voter: pb.ConfChangeAddNode,
@@ -419,15 +454,6 @@ func engine_report_snapshot(handle C.uint64_t, node C.uint64_t, arrived C.int32_
 		e.node.ReportSnapshot(uint64(node), outcome)
 		return C.engine_done
 	})
-}
-
-// The term of the last entry that is applied.
-func (e *engine) appliedTerm() uint64 {
-	term, err := e.storage.Term(e.now.Applied)
-	if err != nil {
-		panic(err)
-	}
-	return term
 }
 
 //export engine_get_members

@@ -1,23 +1,21 @@
 #pragma once
 /*
  * The Raft engine: consensus as a machine that does nothing by itself. It has no thread, no clock and
- * no I/O. Ticks, messages and proposals go in; what must be stored, sent and applied comes out in a
- * `engine_ready`. Whoever stands above it knows this header and nothing of what is behind it (etcd's
- * raft.RawNode, in Go).
+ * no I/O. Whoever stands above it knows this header and nothing of what is behind it (etcd's
+ * raft.RawNode with AsyncStorageWrites, in Go).
  *
- * The order that the caller keeps, for each ready:
- *   1. send the messages with `after_sync` 0, at any time;
- *   2. store snapshot, hard state and entries, in that order, in one write; synced if `must_sync`;
- *   3. when that is durable, send the other messages, and apply the committed entries in order;
- *   4. engine_advance. Only then may the next ready be taken.
- * Between 2 and 4 ticks, messages and proposals may go in. A ready that only appends entries may reach
- * 3 and 4 before it is durable, if no message with `acknowledges` leaves until then. A leader also needs
- * the others to have committed those entries, because it counts its own copy from step 4 on.
+ * Ticks, messages and proposals go in at any time. The caller runs three things side by side:
+ *   - Output: engine_take_output gives messages, which may all leave at once, and answers to reads.
+ *   - One write: engine_take_ready gives what is to be stored and applied. The caller stores snapshot,
+ *     hard state, entries and the effect of the committed entry in one write, and calls engine_advance.
+ *     Only then is there another ready. A crash must leave a prefix of these writes.
+ *   - One sync: engine_synced says up to which ready the disk is durable. Until then the engine holds
+ *     back each message that promises something about the disk, and doesn't count its own copy.
  *
  * Threads: calls for one engine come from one thread at a time; different engines are independent. Who
  * calls often does so in engine_run.
- * Memory: what is passed in is copied before the call returns. What a ready points to belongs to the
- * engine and lasts until engine_advance or engine_destroy.
+ * Memory: what is passed in is copied before the call returns. What a ready or an output points to
+ * belongs to the engine, and lasts until the next of either is taken.
  * Units: time in ticks, whatever the caller makes of them; sizes in bytes. Node ids and indexes are
  * from 1 on; 0 is none.
  * Faults: the library panics where its invariants are broken, such as by a disk that lost what was
@@ -77,7 +75,7 @@ typedef struct {
     uint64_t index, term;
     uint32_t kind;
     engine_bytes data; /* as it was proposed, or the engine's own form of a change */
-    /* Of a change; filled in among the committed entries of a ready only. */
+    /* Of a change; filled in for the committed entry of a ready only. */
     uint32_t change;
     uint64_t change_node;
 } engine_entry;
@@ -99,8 +97,6 @@ typedef struct {
 
 typedef struct {
     uint64_t to;
-    int32_t after_sync; /* 1: must not leave before this ready is durable */
-    int32_t acknowledges; /* 1: tells the leader that this node has stored entries */
     /* Not 0: the receiver wants the state as of this index, which goes beside the message; afterwards
      * the sender calls engine_report_snapshot. */
     uint64_t snapshot_index;
@@ -114,19 +110,24 @@ typedef struct {
 } engine_read;
 
 typedef struct {
-    int32_t must_sync;
-    int32_t has_hard_state, has_snapshot;
+    uint64_t number;   /* from 1 on, for engine_synced */
+    int32_t must_sync; /* a sync must follow; a commit index alone needs none */
+    /* An only voter counts these entries as committed, so the sync must come before engine_advance. */
+    int32_t commits_itself;
+    int32_t has_hard_state, has_snapshot, has_committed;
     engine_hard_state hard_state;
     engine_snapshot snapshot; /* replaces the log and the state, which the caller has fetched */
     engine_entry* entries;    /* the first may be in the log already: all from there on is replaced */
     size_t entries_count;
-    engine_entry* committed;
-    size_t committed_count;
+    engine_entry committed; /* the next one to apply; it is in this ready or in an earlier one */
+} engine_ready;
+
+typedef struct {
     engine_message* messages;
     size_t messages_count;
     engine_read* reads;
     size_t reads_count;
-} engine_ready;
+} engine_output;
 
 /* Written by each call before it returns, so that to look costs no call: each has its price, since
  * the runtime behind all this is woken for it. All 0 where the engine is broken. */
@@ -136,6 +137,7 @@ typedef struct {
     uint32_t role;
     int32_t applied_own_term; /* what is applied reaches into the current term */
     int32_t has_ready;        /* engine_take_ready would give something; 0 while a ready is under way */
+    int32_t has_output;       /* the same for engine_take_output */
 } engine_status;
 
 typedef struct {
@@ -167,6 +169,8 @@ void engine_destroy(uint64_t engine);
 /* Why the engine is broken; empty if it is not. */
 void engine_failure(uint64_t engine, char* why, size_t why_size);
 
+/* Votes wait for disks, so each failed election doubles the timeout of the next, up to sixteen
+ * times its length. */
 int32_t engine_tick(uint64_t engine);
 /* Leaves elections to others: it asks for votes only after so many ticks without a leader, and does
  * not take over when a leader tells it to. It votes, follows and leads as before. 0: no longer. */
@@ -189,10 +193,13 @@ int32_t engine_transfer(uint64_t engine, uint64_t to);
 int32_t engine_report_unreachable(uint64_t engine, uint64_t node);
 int32_t engine_report_snapshot(uint64_t engine, uint64_t node, int32_t arrived);
 
+int32_t engine_take_output(uint64_t engine, engine_output* output);
 /* Refused while a ready is under way. */
 int32_t engine_take_ready(uint64_t engine, engine_ready* ready);
 /* Refused if no ready is under way. */
 int32_t engine_advance(uint64_t engine);
+/* The readies up to this one are durable. Refused unless it was advanced. */
+int32_t engine_synced(uint64_t engine, uint64_t ready);
 /* Forgets the entries up to this one, which is applied. Who needs them gets a snapshot. */
 int32_t engine_compact(uint64_t engine, uint64_t through);
 

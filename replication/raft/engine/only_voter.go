@@ -21,10 +21,10 @@ func (e *engine) onlyVoter() uint64 {
 }
 
 // The library counts a node's own vote and entries through responses that the node sends to itself,
-// and delivers them when their ready is advanced. An only voter gets them at once, so that one ready
+// which are due after their sync. An only voter gets them at once, so that one ready
 // both stores and commits an entry, and the caller needs one write instead of two. That is safe
-// because nothing of such a ready is applied or sent before it is durable (see afterSync). The
-// library's own responses follow as duplicates.
+// because such a ready is synced before it is advanced, and no message leaves until then. The
+// library's own responses follow as duplicates. This is the one departure from its contract.
 //
 // Reads depend on it too: the library answers an only voter's reads with its commit index even before
 // it has committed in its term, and after a crash that index may be too low.
@@ -35,6 +35,9 @@ func (e *engine) answerItself() {
 		own.message = pb.Message{Type: &own.kind, From: &e.id, To: &e.id, Term: &own.term,
 			Index: &own.index}
 		_ = e.node.Step(&own.message)
+		// Even without new entries: if the other voters have just left, older ones may be unsynced.
+		p := &e.pending
+		p.mustSync, p.commitsItself = p.taken+1, p.taken+1
 		e.look()
 	}
 	if e.now.RaftState == raft.StatePreCandidate {

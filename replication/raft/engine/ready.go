@@ -4,13 +4,37 @@ package main
 import "C"
 
 import (
-	"slices"
 	"unsafe"
 
-	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 )
+
+// What engine_advance takes as applied. It has one of the two at most.
+type ready struct {
+	snapshot  *pb.SnapshotMetadata
+	committed *pb.Entry
+}
+
+func (e *engine) hasReady() bool {
+	p := &e.pending
+	return p.hardState != nil || p.snapshot != nil || p.entriesFrom != 0 || e.nextToApply() != nil
+}
+
+// A committed entry is durable at a majority, so it needn't be here: a node with a slow disk stays
+// current. A change of members does wait for the library, which must never act on members that a
+// power cut would take back.
+func (e *engine) nextToApply() *pb.Entry {
+	next := e.storage.applied + 1
+	if e.pending.snapshot != nil || next > e.now.GetCommit() {
+		return nil
+	}
+	entry := e.storage.slice(next, next+1)[0]
+	if entry.GetType() != pb.EntryNormal && next > e.pending.applicable {
+		return nil
+	}
+	return entry
+}
 
 //export engine_take_ready
 func engine_take_ready(handle C.uint64_t, out *C.engine_ready) C.int32_t {
@@ -18,35 +42,36 @@ func engine_take_ready(handle C.uint64_t, out *C.engine_ready) C.int32_t {
 		if e.ready != nil {
 			return C.engine_refused
 		}
-		ready := e.node.Ready()
-		e.ready = &ready
-		*out = C.engine_ready{}
-		if ready.MustSync || !raft.IsEmptySnap(ready.Snapshot) {
-			out.must_sync = 1
-		}
-		if !raft.IsEmptyHardState(ready.HardState) {
+		p := &e.pending
+		p.taken++
+		e.ready = &ready{snapshot: p.snapshot.GetMetadata(), committed: e.nextToApply()}
+		e.memory.reset()
+		*out = C.engine_ready{number: C.uint64_t(p.taken), must_sync: flag(p.mustSync == p.taken),
+			commits_itself: flag(p.commitsItself == p.taken)}
+		if state := p.hardState; state != nil {
 			out.has_hard_state = 1
-			out.hard_state = C.engine_hard_state{term: C.uint64_t(ready.GetTerm()),
-				vote: C.uint64_t(ready.GetVote()), commit: C.uint64_t(ready.GetCommit())}
+			out.hard_state = C.engine_hard_state{term: C.uint64_t(state.GetTerm()),
+				vote: C.uint64_t(state.GetVote()), commit: C.uint64_t(state.GetCommit())}
 		}
-		if !raft.IsEmptySnap(ready.Snapshot) {
-			of := ready.Snapshot.GetMetadata()
+		if of := e.ready.snapshot; of != nil {
 			out.has_snapshot = 1
 			out.snapshot = C.engine_snapshot{index: C.uint64_t(of.GetIndex()), term: C.uint64_t(of.GetTerm()),
 				voters: e.nodes(of.ConfState.GetVoters()), learners: e.nodes(of.ConfState.GetLearners())}
 		}
-		out.entries, out.entries_count = e.entries(ready.Entries), C.size_t(len(ready.Entries))
-		out.committed = e.entries(ready.CommittedEntries)
-		out.committed_count = C.size_t(len(ready.CommittedEntries))
-		committed := unsafe.Slice(out.committed, len(ready.CommittedEntries))
-		for i := range ready.CommittedEntries {
-			if change, is := changeIn(ready.CommittedEntries[i]); is {
-				committed[i].change = kindOf(change.GetType())
-				committed[i].change_node = C.uint64_t(change.GetNodeId())
+		if p.entriesFrom != 0 {
+			last, err := e.storage.LastIndex()
+			must(err)
+			entries := e.storage.slice(p.entriesFrom, last+1)
+			out.entries, out.entries_count = e.entries(entries), C.size_t(len(entries))
+		}
+		if entry := e.ready.committed; entry != nil {
+			out.has_committed, out.committed = 1, e.entry(entry)
+			if change, is := changeIn(entry); is {
+				out.committed.change = kindOf(change.GetType())
+				out.committed.change_node = C.uint64_t(change.GetNodeId())
 			}
 		}
-		out.messages, out.messages_count = e.messages(&ready), C.size_t(len(ready.Messages))
-		out.reads, out.reads_count = e.reads(ready.ReadStates), C.size_t(len(ready.ReadStates))
+		p.hardState, p.snapshot, p.entriesFrom = nil, nil, 0
 		return C.engine_done
 	})
 }
@@ -57,29 +82,18 @@ func engine_advance(handle C.uint64_t) C.int32_t {
 		if e.ready == nil {
 			return C.engine_refused
 		}
-		ready, storage := *e.ready, e.storage
+		done, storage := e.ready, e.storage
 		e.ready = nil
-		e.memory.reset()
-		storage.applying = true
-		if of := ready.Snapshot.GetMetadata(); of.GetIndex() > 0 {
-			if err := storage.ApplySnapshot(ready.Snapshot); err != nil {
-				panic(err)
-			}
-			storage.members, storage.applied = of.ConfState, of.GetIndex()
+		if of := done.snapshot; of != nil {
+			storage.members, storage.applied, storage.appliedTerm = of.ConfState, of.GetIndex(), of.GetTerm()
 		}
-		if err := storage.Append(ready.Entries); err != nil {
-			panic(err)
-		}
-		for i := range ready.CommittedEntries {
-			if change, is := changeIn(ready.CommittedEntries[i]); is {
+		if entry := done.committed; entry != nil {
+			if change, is := changeIn(entry); is {
+				storage.applying = true
 				storage.members = e.node.ApplyConfChange(change)
+				storage.applying = false
 			}
-			storage.applied = ready.CommittedEntries[i].GetIndex()
-		}
-		e.node.Advance(ready)
-		storage.applying = false
-		if !raft.IsEmptyHardState(ready.HardState) {
-			e.durable = ready.HardState
+			storage.applied, storage.appliedTerm = entry.GetIndex(), entry.GetTerm()
 		}
 		if e.snapshot != nil {
 			_ = e.node.Step(e.snapshot)
@@ -89,22 +103,25 @@ func engine_advance(handle C.uint64_t) C.int32_t {
 	})
 }
 
+//export engine_synced
+func engine_synced(handle C.uint64_t, number C.uint64_t) C.int32_t {
+	return call(handle, func(e *engine) C.int32_t {
+		p := &e.pending
+		if uint64(number) > p.taken || (uint64(number) == p.taken && e.ready != nil) {
+			return C.engine_refused
+		}
+		p.synced = max(p.synced, uint64(number))
+		return C.engine_done
+	})
+}
+
 //export engine_compact
 func engine_compact(handle C.uint64_t, through C.uint64_t) C.int32_t {
 	return call(handle, func(e *engine) C.int32_t {
-		first, err := e.storage.FirstIndex()
-		if err != nil {
-			panic(err)
-		}
 		if uint64(through) > e.storage.applied {
 			return C.engine_refused
 		}
-		if uint64(through) < first {
-			return C.engine_done
-		}
-		if err := e.storage.Compact(uint64(through)); err != nil {
-			panic(err)
-		}
+		e.pending.compactThrough = max(e.pending.compactThrough, uint64(through))
 		return C.engine_done
 	})
 }
@@ -122,9 +139,7 @@ func changeIn(entry *pb.Entry) (change *pb.ConfChange, is bool) {
 }
 
 func (e *engine) appliesChange() bool {
-	return e.ready != nil && slices.ContainsFunc(e.ready.CommittedEntries, func(entry *pb.Entry) bool {
-		return entry.GetType() != pb.EntryNormal
-	})
+	return e.ready != nil && e.ready.committed.GetType() != pb.EntryNormal
 }
 
 func kindOf(change pb.ConfChangeType) C.uint32_t {
@@ -135,23 +150,6 @@ func kindOf(change pb.ConfChangeType) C.uint32_t {
 		return C.engine_add_learner
 	}
 	return C.engine_remove
-}
-
-// The leader may send before its own disk has what it sends: its entries count for it only when it
-// hears from others. Not if this ready changes its term or vote, which nobody may hear of before the
-// disk has them; nor if an only voter counts as committed what its disk does not have yet.
-func (e *engine) afterSync(message *pb.Message, ready *raft.Ready) bool {
-	if state := ready.HardState; !raft.IsEmptyHardState(state) &&
-		(state.GetTerm() != e.durable.GetTerm() || state.GetVote() != e.durable.GetVote()) {
-		return true
-	}
-	switch message.GetType() {
-	case pb.MsgApp, pb.MsgHeartbeat:
-		return len(ready.Entries) > 0 && e.now.GetCommit() >= ready.Entries[0].GetIndex()
-	case pb.MsgSnap, pb.MsgTimeoutNow:
-		return false
-	}
-	return true
 }
 
 func (e *engine) bytes(from []byte) C.engine_bytes {
@@ -166,52 +164,16 @@ func (e *engine) nodes(ids []uint64) C.engine_nodes {
 	return C.engine_nodes{ids: block, count: C.size_t(len(ids))}
 }
 
+func (e *engine) entry(from *pb.Entry) C.engine_entry {
+	return C.engine_entry{index: C.uint64_t(from.GetIndex()), term: C.uint64_t(from.GetTerm()),
+		kind: C.uint32_t(from.GetType()), data: e.bytes(from.Data)}
+}
+
 func (e *engine) entries(from []*pb.Entry) *C.engine_entry {
 	block := (*C.engine_entry)(e.memory.takeZeroed(len(from) * C.sizeof_engine_entry))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
-		to[i] = C.engine_entry{index: C.uint64_t(from[i].GetIndex()), term: C.uint64_t(from[i].GetTerm()),
-			kind: C.uint32_t(from[i].GetType()), data: e.bytes(from[i].Data)}
-	}
-	return block
-}
-
-func (e *engine) encoded(message *pb.Message) C.engine_bytes {
-	size := proto.Size(message)
-	block := (*C.uint8_t)(e.memory.take(size))
-	room := unsafe.Slice((*byte)(block), size)
-	bytes, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(room[:0], message)
-	if err != nil {
-		panic(err)
-	}
-	copy(room, bytes) // costs nothing if they were written in place
-	return C.engine_bytes{data: block, size: C.size_t(size)}
-}
-
-func (e *engine) messages(ready *raft.Ready) *C.engine_message {
-	from := ready.Messages
-	block := (*C.engine_message)(e.memory.takeZeroed(len(from) * C.sizeof_engine_message))
-	to := unsafe.Slice(block, len(from))
-	for i := range from {
-		to[i] = C.engine_message{to: C.uint64_t(from[i].GetTo()),
-			snapshot_index: C.uint64_t(from[i].Snapshot.GetMetadata().GetIndex()),
-			bytes:          e.encoded(from[i])}
-		if e.afterSync(from[i], ready) {
-			to[i].after_sync = 1
-		}
-		if from[i].GetType() == pb.MsgAppResp && !from[i].GetReject() {
-			to[i].acknowledges = 1
-		}
-	}
-	return block
-}
-
-func (e *engine) reads(from []raft.ReadState) *C.engine_read {
-	block := (*C.engine_read)(e.memory.takeZeroed(len(from) * C.sizeof_engine_read))
-	to := unsafe.Slice(block, len(from))
-	for i := range from {
-		to[i] = C.engine_read{context: e.bytes(from[i].RequestCtx),
-			index: C.uint64_t(from[i].Index)}
+		to[i] = e.entry(from[i])
 	}
 	return block
 }

@@ -7,7 +7,7 @@ import "unsafe"
 
 const keptBytes, blockAlignment = 64 << 10, 8
 
-// C memory for what a ready points to. Calls from Go to malloc and free are slow, so most readies
+// C memory for what a ready or an output points to. Calls from Go to malloc and free are slow, so most readies
 // use only one block, which is kept for the next.
 type readyMemory struct {
 	kept  unsafe.Pointer

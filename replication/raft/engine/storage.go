@@ -5,20 +5,22 @@ import "C"
 
 import (
 	"fmt"
+	"math"
 	"unsafe"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// The tail of the log in memory, as the library reads it. It holds what is durable: entries come in at
-// the start and at each advance, and go at a compaction.
+// The tail of the log in memory, with all entries that the library has asked to store. The library
+// reads only the durable ones from here.
 type storage struct {
 	*raft.MemoryStorage
-	hardState *pb.HardState // at the start
-	members   *pb.ConfState // as of `applied`, but while `applying`
-	applied   uint64
-	applying  bool
+	hardState   *pb.HardState // at the start
+	members     *pb.ConfState // as of `applied`, but while `applying`
+	applied     uint64        // by the caller, who may be ahead of the library
+	appliedTerm uint64
+	applying    bool
 }
 
 func newStorage(stored C.engine_stored) (*storage, error) {
@@ -58,7 +60,16 @@ func newStorage(stored C.engine_stored) (*storage, error) {
 			return nil, err
 		}
 	}
-	return s, s.Append(entries)
+	must(s.Append(entries))
+	var err error
+	s.appliedTerm, err = s.Term(s.applied)
+	return s, err
+}
+
+func (s *storage) slice(from, until uint64) []*pb.Entry {
+	entries, err := s.Entries(from, until, math.MaxUint64)
+	must(err)
+	return entries
 }
 
 func idsOf(nodes C.engine_nodes) []uint64 {
@@ -79,10 +90,6 @@ func (s *storage) Snapshot() (*pb.Snapshot, error) {
 	if s.applying {
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}
-	term, err := s.Term(s.applied)
-	if err != nil {
-		return nil, err
-	}
-	return &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: new(s.applied), Term: &term,
+	return &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: new(s.applied), Term: new(s.appliedTerm),
 		ConfState: s.members}}, nil
 }

@@ -144,6 +144,8 @@ class SingleServer(StallCase, HostedServerCase, EdgeCase):
             revoked_at = time.monotonic()
             revocation = pool.submit(change, self.server, f"/v1/keys/{doomed.id}:revoke", {})
             self.assert_stall_is_named()
+            # The repeat is overdue too when the disk returns, and then has nothing left to do.
+            pool.submit(change, self.server, f"/v1/keys/{doomed.id}:revoke", {})
 
             # By then the creation has waited for more than 15 s, and the revocation hasn't.
             time.sleep(max(0, began + STALE_SECONDS + 3 - time.monotonic()))

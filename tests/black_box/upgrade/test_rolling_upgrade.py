@@ -254,6 +254,10 @@ class FromRelease:
             )
             self.wait_for_format(max(3, self.release.format))
             traffic.go_on(STEPS)
+            if self.release.format >= 6:  # it reads all that today's program has written
+                for node in self.leader_last():
+                    self.restart(node, self.release, traffic)
+                traffic.go_on(STEPS)
 
         self.note(f"rolling upgrade from {self.release.commit}", traffic)
         self.hold_to(writers)

@@ -1,5 +1,6 @@
 // A disk that fails under a log.
 
+#include "ledger/log/sync_log.hpp"
 #include "tests/support/failing_disk.hpp"
 #include "tests/support/rocksdb_directory.hpp"
 #include "tests/support/stored_events.hpp"
@@ -86,7 +87,47 @@ TEST_CASE("a write-ahead log is synced before anything stands in the next one") 
     };
     const int begun = fixture.disk->logs;
     while (fixture.disk->logs < begun + 5) append(100);
+    REQUIRE(sync_log(*log).has_value());
     CHECK_FALSE(fixture.disk->out_of_order);
+}
+
+TEST_CASE("writes go on while the write-ahead log is blocked, also into the next one") {
+    Fixture fixture;
+    fixture.write_buffer_bytes = 64 * 1024;
+    auto log = fixture.open(Mode::create);
+    fixture.disk->is_log_blocked = true;
+    LogBatch batch = batch_of(0, 400, 200);  // more than a buffer holds
+    batch.durability = Durability::deferred;
+    CHECK(log->append(batch).has_value());
+    CHECK(log->put({{Family::history, "a", "1"}}).has_value());
+    CHECK(log->read(399));
+    fixture.disk->is_log_blocked = false;
+    fixture.disk->is_log_blocked.notify_all();
+    log.reset();
+    log = fixture.open(Mode::existing);
+    CHECK(log->next_seq() == 400);
+    CHECK(log->row(Family::history, "a") == "1");
+    CHECK_FALSE(fixture.disk->out_of_order);
+}
+
+TEST_CASE("a large ingestion arrives whole or leaves no file, and its files can be deleted") {
+    Fixture fixture;
+    const auto log = fixture.open(Mode::create);
+    const std::string directory = fixture.directory.file("log"), chunk(1 << 20, 'x');
+    const std::size_t files = files_in(directory, ".sst").size();
+    for (const bool finishes : {false, true}) {
+        auto ingestion = log->begin_ingestion();
+        for (char key = 'a'; key < 'k'; ++key) ingestion->add(Family::snapshots, {&key, 1}, chunk);
+        CHECK_FALSE(log->row(Family::snapshots, "a"));
+        if (finishes) REQUIRE(ingestion->finish().has_value());
+        ingestion.reset();
+        CHECK((files_in(directory, ".sst").size() > files + 1) == finishes);
+        CHECK(files_in(directory, "-snapshots.sst").empty());
+    }
+    CHECK(log->row(Family::snapshots, "j") == chunk);
+    REQUIRE(log->delete_files(Family::snapshots, "a", "j").has_value());
+    CHECK_FALSE(log->row(Family::snapshots, "j"));
+    CHECK(files_in(directory, ".sst").size() == files);
 }
 
 TEST_CASE("rows that can't be taken in leave nothing behind, and are a fault") {
@@ -131,11 +172,13 @@ TEST_CASE("rows are not written over those that a kill has left under a second n
         if (entry.path().extension() == ".sst") files.push_back(entry.path());
     REQUIRE_FALSE(files.empty());
     for (const auto& file : files) {
-        // Older versions use the second name.
+        // Older versions use the first name.
         for (const char* name : {"ingest-history.sst", "ingest-0-history.sst"})
             std::filesystem::create_hard_link(file, directory / name);
-        REQUIRE(take_in("second").has_value());
+        log.reset();
+        log = fixture.open(Mode::existing);
         CHECK(files_in(fixture.directory.file("log"), "-history.sst").empty());
+        REQUIRE(take_in("second").has_value());
     }
     log.reset();
     log = fixture.open(Mode::existing);
@@ -208,11 +251,12 @@ TEST_CASE("a crash in the middle of clearing leaves an empty family, and all els
     REQUIRE(log->append(batch_of(5, 1)).has_value());
 }
 
-TEST_CASE("a put that fails is a fault of the next append too") {
+TEST_CASE("a put that fails is a fault of the next sync, and of each later append") {
     Fixture fixture;
     const auto log = fixture.open(Mode::create);
     fixture.disk->writes = true;
-    CHECK(says(log->put({{Family::history, "a", "1"}}), "disk is full"));
+    REQUIRE(log->put({{Family::history, "a", "1"}}).has_value());  // it is only queued
+    CHECK(says(sync_log(*log), "disk is full"));
     fixture.disk->writes = false;
     CHECK(says(log->append(batch_of(0, 1)), "disk is full"));
 }

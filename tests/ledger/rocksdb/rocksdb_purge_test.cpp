@@ -88,23 +88,6 @@ TEST_CASE("an empty write-ahead log of an earlier run goes too") {
     CHECK(files_with_address(path) == 0);
 }
 
-TEST_CASE("the files of a large erased snapshot go without a purge") {
-    const TemporaryDirectory directory;
-    const std::string path = directory.file("log");
-    const auto log = open_log(path, Mode::create);
-    const std::string chunk(std::size_t{1024} * 1024, 'x');
-    for (int number = 10; number < 22; ++number) {
-        REQUIRE(log->put({{Family::snapshots, std::to_string(number), chunk}}).has_value());
-        REQUIRE(log->write_out().has_value());
-    }
-    const auto has_chunks = [&] { return files_in(path, ".sst").size() > 3; };
-    REQUIRE(has_chunks());
-    REQUIRE(log->erase(Family::snapshots, "0", "z").has_value());
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-    while (has_chunks() && std::chrono::steady_clock::now() < deadline) std::this_thread::yield();
-    CHECK_FALSE(has_chunks());
-}
-
 TEST_CASE("the next event with values is found") {
     const TemporaryDirectory directory;
     const auto log = log_with_address(directory.file("log"));

@@ -17,6 +17,7 @@ StaleReason reason_with(void (*change)(Standing&)) {
 TEST_CASE("a node that refuses checks says what has to be dealt with first") {
     CHECK(stale_reason(well) == StaleReason::catching_up);
     CHECK(reason_with([](Standing& s) { s.is_member = false; }) == StaleReason::not_a_member);
+    CHECK(reason_with([](Standing& s) { s.is_silent = true; }) == StaleReason::disk_stalled);
     CHECK(reason_with([](Standing& s) { s.is_clock_off = true; }) == StaleReason::clock_off);
     CHECK(reason_with([](Standing& s) { s.knows_leader = false; }) == StaleReason::no_leader);
     CHECK(reason_with([](Standing& s) { s.reaches_leader = false; }) ==

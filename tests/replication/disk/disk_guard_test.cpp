@@ -198,6 +198,10 @@ TEST_CASE("a report survives its way, and what a later version adds is ignored")
     CHECK(decode_report(later)->disk.level == DiskLevel::exhausted);
     CHECK_FALSE(decode_report(bytes.substr(0, bytes.size() - 1) + "\xff"));
     CHECK(decode_report(encode_report({})) == NodeReport{});
+    NodeReport stalled = report;
+    stalled.disk.oldest_write = std::chrono::seconds(12);
+    CHECK(encode_report(stalled).starts_with(bytes));
+    CHECK(decode_report(encode_report(stalled)) == stalled);
 }
 
 }}  // namespace keyledger::disk_guard_test

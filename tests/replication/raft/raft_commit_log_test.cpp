@@ -60,6 +60,7 @@ struct RunningNode {
     static void end(const LogFault& fault) { throw EndOfProcess(fault.what); }
     static SequencerSettings settings(NodeId node) {
         SequencerSettings made;
+        made.has_snapshot_thread = true;
         made.node = static_cast<std::uint64_t>(node);
         made.snapshot_every_events = 5;
         return made;
@@ -259,7 +260,8 @@ TEST_CASE("a voter shows changes during a slow sync, but its checkpoints wait fo
     given.hold_syncs(slow, true);
     leader.submit(new_key(3));
     CHECK(comes_to_show(3));
-    CHECK(node.commits.is_disk_slow());
+    CHECK(run_until(given.context, [&] { return node.commits.is_disk_slow(); }));
+    CHECK(node.commits.oldest_write() > Duration(0));
     std::atomic<bool> is_durable{false};
     const std::jthread signer([&] {
         node.commits.wait_until_durable();

@@ -60,9 +60,7 @@ void fill(EventLog& log) {
 
 void compact(EventLog& log, std::uint64_t through) {
     RaftDisk disk = open(log);
-    auto compacted = disk.compact(through);
-    REQUIRE(compacted.has_value());
-    write(log, *compacted);
+    write(log, disk.compact(through, 3));
 }
 
 }  // namespace
@@ -200,11 +198,10 @@ TEST_CASE("any history of writes reads as a plain list does") {
             write(*log, disk.store(ready_with(std::move(added))));
         } else {
             const auto gone = draw<std::size_t>(engine, 1, model.size());
+            const std::uint64_t base_term = model[gone - 1].term;
             model.erase(model.begin(), model.begin() + static_cast<std::ptrdiff_t>(gone));
             base += gone;
-            auto compacted = disk.compact(base);
-            REQUIRE(compacted.has_value());
-            write(*log, *compacted);
+            write(*log, disk.compact(base, base_term));
         }
         if (draw(engine, 0, 20) == 0) {
             log.reset();

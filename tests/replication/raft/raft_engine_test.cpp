@@ -86,7 +86,10 @@ TEST_CASE("a ready must be advanced before the next, and only once") {
     CHECK(ready->hard_state->vote == one);
     REQUIRE(engine.propose("a") == RaftAnswer::done);
     CHECK_FALSE(engine.take_ready());
+    CHECK(engine.synced(ready->number) == RaftAnswer::refused);
     CHECK(engine.advance() == RaftAnswer::done);
+    CHECK(engine.synced(ready->number) == RaftAnswer::done);
+    CHECK(engine.synced(ready->number + 1) == RaftAnswer::refused);
     CHECK(engine.advance() == RaftAnswer::refused);
     CHECK(engine.take_ready());
 }
@@ -122,7 +125,7 @@ TEST_CASE("an entry that is empty or too long is refused, and one too many is no
     CHECK(engine.propose(std::string(81, 'x')) == RaftAnswer::refused);
     CHECK(engine.propose(std::string(80, 'x')) == RaftAnswer::done);
     CHECK(engine.propose(std::string(80, 'x')) == RaftAnswer::busy);
-    while (engine.take_ready()) REQUIRE(engine.advance() == RaftAnswer::done);
+    store_all(engine);
     CHECK(engine.propose(std::string(80, 'x')) == RaftAnswer::done);
 }
 
@@ -134,10 +137,9 @@ TEST_CASE("what is no message for this node is refused") {
 
     // From three to one, and so not to two; nor to three itself.
     REQUIRE(engines.at(one).propose("a") == RaftAnswer::done);
-    const auto ready = engines.at(one).take_ready();
-    REQUIRE(ready);
-    REQUIRE(ready->messages.size() == 2);
-    for (const RaftMessage& message : ready->messages) {
+    const RaftOutput output = engines.at(one).take_output();
+    REQUIRE(output.messages.size() == 2);
+    for (const RaftMessage& message : output.messages) {
         CHECK(engines.at(one).step(message.bytes) == RaftAnswer::refused);
         CHECK(engines.at(message.to == two ? three : two).step(message.bytes) ==
               RaftAnswer::refused);
@@ -149,52 +151,68 @@ TEST_CASE("what is no message for this node is refused") {
 
 TEST_CASE("a vote is on the disk before anybody hears of it") {
     RaftEngine candidate = follower();
-    REQUIRE(candidate.campaign() == RaftAnswer::done);
-    auto asking = candidate.take_ready();  // whether it would be voted for: changes nothing yet
-    REQUIRE(asking);
-    REQUIRE(asking->messages.size() == 1);
-
     RaftEngine voter = make_engine(two, first_state({one, two}));
-    REQUIRE(voter.step(asking->messages[0].bytes) == RaftAnswer::done);
-    const auto would = voter.take_ready();
-    REQUIRE(would);
-    REQUIRE(voter.advance() == RaftAnswer::done);
-    REQUIRE(candidate.advance() == RaftAnswer::done);
-    REQUIRE(candidate.step(would->messages.at(0).bytes) == RaftAnswer::done);
-    const auto standing = candidate.take_ready();
-    REQUIRE(standing);
-    CHECK(standing->must_sync);
-    CHECK(standing->hard_state == HardState{.term = 2, .vote = one, .commit = 1});
-    REQUIRE(standing->messages.size() == 1);
-    CHECK(standing->messages[0].after_sync);
-
-    REQUIRE(voter.step(standing->messages[0].bytes) == RaftAnswer::done);
-    const auto votes = voter.take_ready();
-    REQUIRE(votes);
-    CHECK(votes->must_sync);
-    CHECK(votes->hard_state == HardState{.term = 2, .vote = one, .commit = 1});
-    REQUIRE(votes->messages.size() == 1);
-    CHECK(votes->messages[0].after_sync);
+    REQUIRE(candidate.campaign() == RaftAnswer::done);
+    // Whether it would be voted for changes nothing yet.
+    REQUIRE(pass_messages(candidate, two, voter) == 1);
+    REQUIRE(pass_messages(voter, one, candidate) == 1);
+    const auto vote = [](RaftEngine& from, NodeId node, RaftEngine& to) {
+        const auto ready = from.take_ready();
+        REQUIRE(ready);
+        CHECK(ready->must_sync);
+        CHECK(ready->hard_state == HardState{.term = 2, .vote = one, .commit = 1});
+        REQUIRE(from.advance() == RaftAnswer::done);
+        CHECK(pass_messages(from, node, to) == 0);
+        REQUIRE(from.synced(ready->number) == RaftAnswer::done);
+        CHECK(pass_messages(from, node, to) == 1);
+    };
+    vote(candidate, two, voter);
+    vote(voter, one, candidate);
+    CHECK(candidate.status().role == RaftRole::leader);
 }
 
-TEST_CASE("a leader sends before it has synced, and a follower acknowledges after it has") {
+TEST_CASE("a leader sends before it has synced, and each copy counts after its sync") {
     Engines engines = led_by_one();
+    RaftEngine &leader = engines.at(one), &other = engines.at(two);
+    REQUIRE(leader.propose("a") == RaftAnswer::done);
+    REQUIRE(pass_messages(leader, two, other) == 1);
+    const auto own = leader.take_ready(), copy = other.take_ready();
+    REQUIRE((own && copy));
+    CHECK((own->must_sync && copy->must_sync));
+    CHECK(own->entries.size() == 1);
+    CHECK(own->entries == copy->entries);
+    CHECK_FALSE(own->committed);
+    REQUIRE(leader.advance() == RaftAnswer::done);
+    REQUIRE(other.advance() == RaftAnswer::done);
+    CHECK(pass_messages(other, one, leader) == 0);
+    REQUIRE(other.synced(copy->number) == RaftAnswer::done);
+    CHECK(pass_messages(other, one, leader) == 1);
+    CHECK(leader.status().commit == 2);
+    REQUIRE(leader.synced(own->number) == RaftAnswer::done);
+    CHECK(leader.status().commit == 3);
+    CHECK_FALSE(leader.take_ready().value_or(*own).must_sync);
+}
+
+TEST_CASE("a voter applies what others have committed before its own sync, but no change") {
+    Engines engines = led_by_one();
+    engines.stop_hearing(three);
     REQUIRE(engines.at(one).propose("a") == RaftAnswer::done);
-    const auto ready = engines.at(one).take_ready();
+    REQUIRE(engines.at(one).propose_change({ChangeKind::add_learner, four}) == RaftAnswer::done);
+    engines.settle();
+    RaftEngine& slow = engines.at(three);
+    for (const RaftMessage& message : engines.take_undelivered())
+        if (message.to == three) REQUIRE(slow.step(message.bytes) == RaftAnswer::done);
+    const auto ready = slow.take_ready();
     REQUIRE(ready);
-    CHECK(ready->must_sync);
-    REQUIRE(ready->entries.size() == 1);
-    CHECK(ready->committed.empty());
-    for (const RaftMessage& message : ready->messages) {
-        CHECK_FALSE(message.after_sync);
-        REQUIRE(engines.at(message.to).step(message.bytes) == RaftAnswer::done);
-        const auto acknowledged = engines.at(message.to).take_ready();
-        REQUIRE(acknowledged);
-        CHECK(acknowledged->must_sync);
-        CHECK(acknowledged->entries == ready->entries);
-        REQUIRE(acknowledged->messages.size() == 1);
-        CHECK(acknowledged->messages[0].after_sync);
-    }
+    REQUIRE(slow.advance() == RaftAnswer::done);
+    CHECK(slow.status().commit == 4);
+    CHECK(slow.status().applied == 3);
+    CHECK_FALSE(slow.take_ready());
+    // The library reads that entry once more after the sync.
+    REQUIRE(slow.compact(3) == RaftAnswer::done);
+    REQUIRE(slow.synced(ready->number) == RaftAnswer::done);
+    store_all(slow);
+    CHECK(slow.members().size() == 4);
 }
 
 TEST_CASE("an only voter tells its learner of a commit when its own disk has it") {
@@ -211,9 +229,33 @@ TEST_CASE("an only voter tells its learner of a commit when its own disk has it"
     REQUIRE(engines.at(one).propose("a") == RaftAnswer::done);
     const auto ready = engines.at(one).take_ready();
     REQUIRE(ready);
-    CHECK(ready->committed.size() == 1);  // together with the entry that is not stored yet
-    REQUIRE_FALSE(ready->messages.empty());
-    for (const RaftMessage& message : ready->messages) CHECK(message.after_sync);
+    CHECK(ready->committed);  // together with the entry that is not stored yet
+    CHECK(ready->commits_itself);
+    REQUIRE(engines.at(one).advance() == RaftAnswer::done);
+    CHECK(engines.at(one).take_output().messages.empty());
+    REQUIRE(engines.at(one).synced(ready->number) == RaftAnswer::done);
+    CHECK_FALSE(engines.at(one).take_output().messages.empty());
+}
+
+TEST_CASE("a voter that is left alone syncs the entries that it then commits by itself") {
+    Engines engines;
+    for (const NodeId node : {one, two}) engines.add(node, first_state({one, two}));
+    engines.elect(one);
+    RaftEngine &leader = engines.at(one), &other = engines.at(two);
+    REQUIRE(leader.propose_change({ChangeKind::remove, two}) == RaftAnswer::done);
+    store_all(leader);
+    REQUIRE(pass_messages(leader, two, other) == 1);
+    store_all(other);
+    REQUIRE(leader.propose("written, but not synced") == RaftAnswer::done);
+    REQUIRE(leader.take_ready());
+    REQUIRE(leader.advance() == RaftAnswer::done);
+    REQUIRE(pass_messages(other, one, leader) == 1);
+    REQUIRE(leader.take_ready().value_or(RaftReady{}).committed);
+    REQUIRE(leader.advance() == RaftAnswer::done);
+    const RaftReady ready = leader.take_ready().value_or(RaftReady{});
+    CHECK(ready.entries.empty());
+    CHECK(ready.committed);
+    CHECK(ready.commits_itself);
 }
 
 TEST_CASE("a read is answered with its context, from a follower too") {
@@ -301,8 +343,8 @@ TEST_CASE("a start goes on with what was committed and not yet applied") {
     RaftEngine engine = make_engine(one, stored);
     const auto ready = engine.take_ready();
     REQUIRE(ready);
-    REQUIRE(ready->committed.size() == 1);
-    CHECK(ready->committed[0].entry == entry(3, 2));
+    REQUIRE(ready->committed);
+    CHECK(ready->committed->entry == entry(3, 2));
 }
 
 TEST_CASE("an engine whose disk lost what it had acknowledged is broken, and stays so") {
@@ -311,10 +353,8 @@ TEST_CASE("an engine whose disk lost what it had acknowledged is broken, and sta
     engines.settle();
     RaftEngine forgetful = make_engine(two, first_state({one, two, three}));
     REQUIRE(engines.at(one).tick() == RaftAnswer::done);
-    const auto ready = engines.at(one).take_ready();
-    REQUIRE(ready);
     RaftAnswer answer = RaftAnswer::done;
-    for (const RaftMessage& message : ready->messages)
+    for (const RaftMessage& message : engines.at(one).take_output().messages)
         if (message.to == two) answer = forgetful.step(message.bytes);
     CHECK(answer == RaftAnswer::broken);
     CHECK_THAT(forgetful.failure(), Catch::Contains("Was the raft log corrupted, truncated, or"));

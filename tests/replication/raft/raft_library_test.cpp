@@ -41,7 +41,7 @@ TEST_CASE("a proposal of any size is copied, so its memory may be used again at 
         data.assign(size, 'b');
         const RaftReady ready = engines.at(one).take_ready().value_or(RaftReady{});
         CHECK(ready.entries.at(0).data == std::string(size, 'a'));
-        CHECK(ready.committed.at(0).entry.data == std::string(size, 'a'));
+        CHECK(ready.committed.value_or(CommittedEntry{}).entry.data == std::string(size, 'a'));
         REQUIRE(engines.at(one).advance() == RaftAnswer::done);
     }
 }
@@ -52,8 +52,7 @@ TEST_CASE("an only voter that lost its commit index reads all that it had commit
     RaftEngine engine = make_engine(one, stored);
     REQUIRE(engine.campaign() == RaftAnswer::done);
     REQUIRE(engine.read_index("question") == RaftAnswer::done);
-    const RaftReady ready = engine.take_ready().value_or(RaftReady{});
-    CHECK(ready.reads.at(0).index == 3);
+    CHECK(engine.take_output().reads.at(0).index == 3);
 }
 
 TEST_CASE("a read that a former leader passes back to the node that asked is answered") {
@@ -61,8 +60,7 @@ TEST_CASE("a read that a former leader passes back to the node that asked is ans
     for (const NodeId node : {one, two}) engines.add(node, first_state({one, two}));
     engines.elect(one);
     REQUIRE(engines.at(two).read_index("question") == RaftAnswer::done);
-    const RaftReady asking = engines.at(two).take_ready().value_or(RaftReady{});
-    REQUIRE(engines.at(two).advance() == RaftAnswer::done);
+    const RaftOutput asking = engines.at(two).take_output();
     REQUIRE(engines.at(one).transfer(two) == RaftAnswer::done);
     engines.settle();
     REQUIRE(engines.at(one).step(asking.messages.at(0).bytes) == RaftAnswer::done);

@@ -93,7 +93,7 @@ TEST_CASE("a leader takes no change before an entry of its own term is applied")
     REQUIRE(engine.campaign() == RaftAnswer::done);
     CHECK_FALSE(engine.status().applied_own_term);
     CHECK(engine.propose_change({ChangeKind::add_learner, two}) == RaftAnswer::busy);
-    while (engine.take_ready()) REQUIRE(engine.advance() == RaftAnswer::done);
+    store_all(engine);
     CHECK(engine.status().applied_own_term);
     CHECK(engine.propose_change({ChangeKind::add_learner, two}) == RaftAnswer::done);
 }
@@ -104,7 +104,7 @@ TEST_CASE("there is room for so many members, and no more") {
         stored.members.learners.push_back(NodeId{id});
     RaftEngine engine = make_engine(one, stored);
     REQUIRE(engine.campaign() == RaftAnswer::done);
-    while (engine.take_ready()) REQUIRE(engine.advance() == RaftAnswer::done);
+    store_all(engine);
     CHECK(engine.members().size() == members_max);
     const NodeId next{members_max + 1};
     CHECK(engine.propose_change({ChangeKind::add_learner, next}) == RaftAnswer::refused);
@@ -127,18 +127,14 @@ TEST_CASE("a node that takes a snapshot over stands for no election before it ha
     std::optional<RaftReady> taking;
     for (int i = 0; i < 20 && !(taking && taking->snapshot); ++i) {
         REQUIRE(leader.tick() == RaftAnswer::done);
-        const auto ready = leader.take_ready();
-        if (!ready) continue;
-        REQUIRE(leader.advance() == RaftAnswer::done);
-        for (const RaftMessage& message : ready->messages) {
-            if (message.to != three) continue;
-            REQUIRE(late.step(message.bytes) == RaftAnswer::done);
-            taking = late.take_ready();
-            if (!taking || taking->snapshot) break;
+        pass_messages(leader, three, late);
+        taking = late.take_ready();
+        if (taking && taking->snapshot) break;
+        if (taking) {
             REQUIRE(late.advance() == RaftAnswer::done);
-            for (const RaftMessage& answer : taking->messages)
-                REQUIRE(leader.step(answer.bytes) == RaftAnswer::done);
+            REQUIRE(late.synced(taking->number) == RaftAnswer::done);
         }
+        pass_messages(late, one, leader);
     }
     REQUIRE(taking);
     REQUIRE(taking->snapshot);
@@ -146,6 +142,7 @@ TEST_CASE("a node that takes a snapshot over stands for no election before it ha
     CHECK(late.campaign() == RaftAnswer::done);
     CHECK(late.status().role == RaftRole::follower);
     REQUIRE(late.advance() == RaftAnswer::done);
+    REQUIRE(late.synced(taking->number) == RaftAnswer::done);
     REQUIRE(late.tick() == RaftAnswer::done);
     CHECK(late.status().role == RaftRole::pre_candidate);
     CHECK(late.status().applied == 3);
@@ -162,11 +159,11 @@ TEST_CASE("a node that is told to lead stands when all that is committed is appl
     REQUIRE(engine.step(timeout_now) == RaftAnswer::done);
     CHECK(engine.status().term == 1);
     CHECK(engine.status().role == RaftRole::follower);
-    const auto ready = engine.take_ready();
-    REQUIRE(ready);
-    REQUIRE(ready->committed.size() == 2);
-    CHECK(engine.status().role == RaftRole::follower);
-    REQUIRE(engine.advance() == RaftAnswer::done);
+    for (int entry = 0; entry < 2; ++entry) {
+        REQUIRE(engine.take_ready().value_or(RaftReady{}).committed);
+        CHECK(engine.status().role == RaftRole::follower);
+        REQUIRE(engine.advance() == RaftAnswer::done);
+    }
     CHECK(engine.status().applied == 3);
     CHECK(engine.status().role == RaftRole::candidate);
     CHECK(engine.status().term == 3);
@@ -181,24 +178,15 @@ TEST_CASE("a new learner is sent a snapshot that names it") {
     bool arrived = false;
     for (int i = 0; i < 10 && !arrived; ++i) {
         REQUIRE(leader.tick() == RaftAnswer::done);
-        while (const auto ready = leader.take_ready()) {
-            for (const RaftMessage& message : ready->messages) {
-                REQUIRE(learner.step(message.bytes) == RaftAnswer::done);
-                arrived = arrived || message.snapshot_index != 0;
-            }
-            REQUIRE(leader.advance() == RaftAnswer::done);
+        pass_messages(leader, two, learner);
+        for (const RaftReady& ready : store_all(learner)) {
+            if (!ready.snapshot) continue;
+            arrived = true;
+            CHECK(ready.must_sync);
+            CHECK(ready.snapshot->index == leader.status().applied);
+            CHECK(ready.snapshot->members == Members{.voters = {one}, .learners = {two}});
         }
-        while (const auto ready = learner.take_ready()) {
-            if (arrived) {
-                REQUIRE(ready->snapshot);
-                CHECK(ready->must_sync);
-                CHECK(ready->snapshot->index == leader.status().applied);
-                CHECK(ready->snapshot->members == Members{.voters = {one}, .learners = {two}});
-            }
-            REQUIRE(learner.advance() == RaftAnswer::done);
-            for (const RaftMessage& message : ready->messages)
-                REQUIRE(leader.step(message.bytes) == RaftAnswer::done);
-        }
+        pass_messages(learner, one, leader);
     }
     CHECK(arrived);
     CHECK(members_of(learner) == Members{.voters = {one}, .learners = {two}});

@@ -21,30 +21,29 @@ void found_with(EventLog& log, const std::vector<NodeId>& voters) {
     REQUIRE(log.change(created.changes, created.durability).has_value());
 }
 
-std::vector<RaftMessage> step(Replica& replica, EventLog& log) {
-    std::vector<RaftMessage> said;
-    while (auto step = replica.begin()) {
-        if (step->writes()) REQUIRE(step->write(log).has_value());
-        REQUIRE(replica.finish().has_value());
-        for (auto* messages : {&step->at_once, &step->after_write})
-            for (RaftMessage& message : *messages) said.push_back(std::move(message));
+std::vector<RaftMessage> step(Replica& replica) {
+    KeepingHost host;
+    for (bool has_jobs = true; has_jobs;) {
+        REQUIRE(replica.run(host).has_value());
+        has_jobs = !host.jobs.empty();
+        for (const DiskJob& job : std::exchange(host.jobs, {})) {
+            if (job.write) REQUIRE(job.write().has_value());
+            if (job.write) replica.written();
+            if (job.sync == DiskJob::Sync::after) replica.synced();
+        }
     }
-    return said;
+    return std::move(host.sent);
 }
 
 std::vector<RaftMessage> step(RaftEngine& engine) {
-    std::vector<RaftMessage> said;
-    while (auto ready = engine.take_ready()) {
-        for (RaftMessage& message : ready->messages) said.push_back(std::move(message));
-        REQUIRE(engine.advance() == RaftAnswer::done);
-    }
-    return said;
+    store_all(engine);
+    return engine.take_output().messages;
 }
 
 // They talk until neither has anything more to say.
-void talk(Replica& replica, EventLog& log, RaftEngine& engine) {
+void talk(Replica& replica, RaftEngine& engine) {
     for (bool talking = true; talking;) {
-        const std::vector<RaftMessage> calls = step(replica, log);
+        const std::vector<RaftMessage> calls = step(replica);
         for (const RaftMessage& message : calls)
             REQUIRE(engine.step(message.bytes) == RaftAnswer::done);
         const std::vector<RaftMessage> answers = step(engine);
@@ -76,7 +75,7 @@ TEST_CASE("nobody waits for the word of a voter that has left") {
     ReplicaNode node(log);
     RaftEngine engine = make_engine(other, first_state({only_node, other}));
     REQUIRE(node.replica->engine().campaign() == RaftAnswer::done);
-    talk(*node.replica, log, engine);
+    talk(*node.replica, engine);
     REQUIRE(node.replica->may_decide());
 
     node.builder->clear();
@@ -84,11 +83,11 @@ TEST_CASE("nobody waits for the word of a voter that has left") {
     REQUIRE(node.builder->growing().events().empty());
     std::optional<CommitOutcome> outcome;
     node.replica->propose(node.builder->growing(), [&](CommitOutcome came) { outcome = came; });
-    REQUIRE_FALSE(step(*node.replica, log).empty());  // what asks for the word is lost
+    REQUIRE_FALSE(step(*node.replica).empty());  // what asks for the word is lost
     REQUIRE_FALSE(outcome);
 
     REQUIRE(node.replica->engine().propose_change({ChangeKind::remove, other}) == RaftAnswer::done);
-    talk(*node.replica, log, engine);
+    talk(*node.replica, engine);
     REQUIRE(node.replica->members().voters == std::vector{only_node});
     CHECK(outcome == CommitOutcome::committed);
     CHECK(node.replica->may_decide());
@@ -103,7 +102,7 @@ TEST_CASE("a replaced leader that repeats a read confirms no later one by a dela
     Engines engines;
     for (const NodeId voter : {other, third}) engines.add(voter, first_state(voters));
     REQUIRE(replica.engine().campaign() == RaftAnswer::done);
-    for (auto sent = step(replica, log); !sent.empty(); sent = step(replica, log))
+    for (auto sent = step(replica); !sent.empty(); sent = step(replica))
         for (const NodeId to : {other, third}) receive(replica, responses_of(engines, to, sent));
     REQUIRE(replica.may_decide());
 
@@ -113,7 +112,7 @@ TEST_CASE("a replaced leader that repeats a read confirms no later one by a dela
     node.builder->clear();
     std::optional<CommitOutcome> outcome;
     replica.propose(node.builder->growing(), [&](CommitOutcome came) { outcome = came; });
-    const std::vector<RaftMessage> sent = step(replica, log);
+    const std::vector<RaftMessage> sent = step(replica);
     receive(replica, responses_of(engines, other, sent));
     const std::vector<RaftMessage> delayed = responses_of(engines, third, sent);
 
@@ -124,10 +123,10 @@ TEST_CASE("a replaced leader that repeats a read confirms no later one by a dela
     // Read leases are granted on this confirmation too.
     std::optional<std::uint64_t> confirmed_at;
     replica.confirm(10, [&](std::optional<std::uint64_t> index) { confirmed_at = index; });
-    step(replica, log);
+    step(replica);
     REQUIRE(outcome == CommitOutcome::committed);
     receive(replica, delayed);
-    step(replica, log);
+    step(replica);
     REQUIRE(replica.engine().status().role == RaftRole::leader);
     CHECK_FALSE(confirmed_at);
 }

@@ -109,14 +109,15 @@ TEST_CASE("nothing may be decided while a batch is in flight") {
     node.replica->propose(node.builder->growing(), [&](CommitOutcome came) { outcome = came; });
     CHECK_FALSE(outcome);
     CHECK_FALSE(node.replica->may_decide());
-    auto step = node.replica->begin();
-    REQUIRE(step);
-    CHECK(step->change.durability == Durability::synced);
-    CHECK_FALSE(outcome);
+    KeepingHost host;
+    REQUIRE(node.replica->run(host).has_value());
     CHECK(log.next_seq() == 2);
-    REQUIRE(step->write(log).has_value());
+    REQUIRE(host.jobs.at(0).write().has_value());
+    REQUIRE(node.replica->run(host).has_value());
+    CHECK_FALSE(outcome);
     CHECK_FALSE(node.tables.find_key(key_id(2)));
-    REQUIRE(node.replica->finish().has_value());
+    node.replica->written();
+    node.run();
     CHECK(outcome == CommitOutcome::committed);
     CHECK(node.tables.find_key(key_id(2)));
 }
@@ -124,8 +125,9 @@ TEST_CASE("nothing may be decided while a batch is in flight") {
 TEST_CASE("events that a crash took away are made again from the Raft log, with all their rows") {
     auto log = std::make_unique<CrashingLog>();
     found(*log);
-    store_entries(
-        *log, {entry_with(events_of(*log, {new_key(2), new_key(3), SuspendKey{key_id(2)}}), 2, 2)});
+    // The first entry is applied in the synced write of the election, and so is an empty one.
+    const auto events = events_of(*log, {new_key(2), new_key(3), SuspendKey{key_id(2)}});
+    store_entries(*log, {"", entry_with(events, 2, 2)});
     std::string digest;
     std::vector<std::pair<std::string, std::string>> rows;
     {
@@ -156,18 +158,19 @@ TEST_CASE("an only voter writes an entry with its events, and shows them when th
     REQUIRE(node.builder->add(asked(new_key(2))).has_value());
     std::optional<CommitOutcome> outcome;
     node.replica->propose(node.builder->growing(), [&](CommitOutcome came) { outcome = came; });
-    auto step = node.replica->begin();
-    REQUIRE(step);
-    REQUIRE(step->batch);
-    REQUIRE(step->syncs());
+    KeepingHost host;
+    REQUIRE(node.replica->run(host).has_value());
+    REQUIRE(host.jobs.size() == 1);
+    REQUIRE(host.jobs[0].sync == DiskJob::Sync::within);
     const auto lost = log.crashed(0);
-    REQUIRE(step->write(log).has_value());
+    REQUIRE(host.jobs[0].write().has_value());
     CHECK(log.unsynced() == 0);
     const auto written = log.crashed(0);
     CHECK(written->next_seq() == 3);
     CHECK(node.tables.digest() == before);
     CHECK_FALSE(outcome);
-    REQUIRE(node.replica->finish().has_value());
+    node.replica->written();
+    node.run();
     CHECK(outcome == CommitOutcome::committed);
     REQUIRE(node.tables.find_key(key_id(2)));
     CHECK(is_whole_tree(log));
@@ -229,7 +232,8 @@ TEST_CASE("events that were handed over before their entries are in the ledger o
     {
         ReplicaNode node(log);
         const std::uint64_t applied = node.replica->applied();
-        node.replica->take_events(1, {*log.read(1), events[0], events[1]}, [&] { taken = true; });
+        node.replica->take_events(1, {*log.read(1), events[0], events[1]},
+                                  [&](bool is_in) { taken = is_in; });
         node.run();
         CHECK(taken);
         CHECK(node.replica->applied() >= applied);

@@ -300,22 +300,60 @@ TEST_CASE("snapshots are written while events go on, and the old ones dropped") 
     CHECK(difference(replayed, restored) == "");
 }
 
-TEST_CASE("a snapshot pauses while the log is congested, and commands go on") {
-    struct CongestedLog : ForwardingLog {
-        using ForwardingLog::ForwardingLog;
-        bool is_congested(Family /*family*/) const override { return congested; }
-        bool congested = true;
-    };
+TEST_CASE("commands go on while a snapshot waits for its disk, and a stop leaves none of it") {
     Fixture given;
-    CongestedLog log(given.log);
     SequencerSettings settings;
     settings.snapshot_every_events = 5;
-    RunningSequencer running(log, given.clock, settings);
+    RunningSequencer running(given.log, given.clock, settings);
+    running.commits.hold_writes_after(2);
     for (std::uint32_t i = 10; i < 60; ++i) running.receipt_of(asked(new_key(i)));
+    const bool stops = GENERATE(false, true);
+    if (stops) running.sequencer->stop();
+    running.run_ready();
     CHECK(running.sequencer->counts().snapshots == 0);
-    log.congested = false;
-    CHECK(running.run_until([&] { return running.sequencer->counts().snapshots > 0; }));
+    running.commits.release();
+    if (!stops) CHECK(running.run_until([&] { return running.sequencer->counts().snapshots > 0; }));
     REQUIRE(running.stop());
+    CHECK(rows_of(given.log, Family::snapshots).empty() == stops);
+}
+
+TEST_CASE("on a stalled disk, changes get outcome_unknown, and only restrictions stay queued") {
+    Fixture given;
+    RunningSequencer running(given.log, given.clock);
+    REQUIRE(running.run_until([&] { return running.started; }));
+    running.commits.hold();
+    const std::size_t batches = running.commits.batch_sizes.size();
+    std::vector<Answer> answers{running.submit(asked(new_key(2)))};
+    REQUIRE(running.run_until([&] { return running.commits.batch_sizes.size() > batches; }));
+    answers.push_back(running.submit(asked(new_key(3))));
+    answers.push_back(running.submit(asked(SuspendKey{key_id(1)})));
+    running.commits.stalled = true;
+    for (const Answer& answer : answers) {
+        REQUIRE(running.run_until([&] { return answer->has_value(); }));
+        const auto* why = std::get_if<Unavailable>(&**answer);
+        CHECK((why && *why == Unavailable::outcome_unknown));
+    }
+    running.commits.stalled = false;
+    running.commits.release();
+    running.receipt_of(asked(new_key(4)));
+    CHECK(running.tables.find_key(key_id(2)));  // its batch was in flight
+    CHECK_FALSE(running.tables.find_key(key_id(3)));
+    CHECK(running.receipt_of(asked(use_of(digest_of(1)))).use.outcome == Outcome::suspended);
+}
+
+TEST_CASE("checks are admitted while there is room, a batch as a whole") {
+    const CheckBudget budget(3);
+    {
+        const CheckBudget::Admission two = budget.admit(2);
+        CheckBudget::Admission many = budget.admit(256);
+        CHECK((two && many));
+        CHECK(budget.waiting() == 258);
+        CHECK_FALSE(budget.admit(1));
+        CHECK(budget.admit(0));  // withdrawals always pass
+        many.release(256);
+        CHECK(budget.admit(1));
+    }
+    CHECK(budget.waiting() == 0);
 }
 
 TEST_CASE("a snapshot is replaced only if a plan ends leases before its keys are written") {
@@ -326,7 +364,6 @@ TEST_CASE("a snapshot is replaced only if a plan ends leases before its keys are
     Fixture given;
     SequencerSettings settings;
     settings.snapshot_every_events = due;
-    settings.batch_events_max = 1;  // so one chunk follows each command
     RunningSequencer running(given.log, given.clock, settings);
     const PlanTerms terms{.quota = QuotaLimit{.limit = 1000, .window = {}, .lease = true}};
     running.receipt_of(asked(CreatePlan{"acme", "pro", terms}));
@@ -337,10 +374,10 @@ TEST_CASE("a snapshot is replaced only if a plan ends leases before its keys are
     if (is_leased) running.receipt_of(asked(LeaseQuota{planned.key, holder, 100}));
     REQUIRE(running.tables.quota_leases(planned.key).empty() == !is_leased);
     std::uint32_t key = 10;
-    while (given.log.next_seq() < due - 1) running.receipt_of(asked(new_key(key++)));
+    running.commits.hold_writes_after(chunks - 1);  // the next one is made, and waits
+    while (given.log.next_seq() < due) running.receipt_of(asked(new_key(key++)));
+    running.run_ready();
 
-    running.commits.hold();
-    for (std::uint32_t i = 0; i < chunks; ++i) running.submit(asked(new_key(key++)));
     running.submit(asked(ChangePlan{"acme", "pro", {}, 1}));
     // A record from after this no longer shows that the key was on the plan.
     running.submit(
@@ -348,11 +385,11 @@ TEST_CASE("a snapshot is replaced only if a plan ends leases before its keys are
     running.run_ready();
     running.commits.release();
     REQUIRE(running.run_until([&] { return running.sequencer->counts().snapshots == 1; }));
-    REQUIRE(given.log.next_seq() == due + chunks + 1);
+    REQUIRE(given.log.next_seq() == due + 2);
 
     Tables restored;
     CHECK(restore(given.log, restored, Rebuild::if_needed).restored.snapshot ==
-          (is_leased && chunks < 3 ? due + chunks : due));
+          (is_leased && chunks < 3 ? due + 2 : due));
     CHECK(restored.quota_leases(planned.key).empty());
     CHECK(difference(running.tables, restored) == "");
     REQUIRE(running.stop());

@@ -106,6 +106,8 @@ void Cluster::crash(NodeId id) {
     node.log.reset();
     node.engine.reset();
     node.writing.reset();
+    node.must_sync = 0;
+    node.is_syncing = false;
     node.incoming.clear();
     note(static_cast<std::uint64_t>(id));
 }
@@ -150,74 +152,81 @@ void Cluster::tick(Node& node) {
     work(node);
 }
 
-// Steps 1 and 2 of a ready.
 void Cluster::work(Node& node) {
     const RaftStatus status = node.engine->status();
     if (status.role == RaftRole::leader) invariants_.leads(node.id, status.term);
-    if (node.writing) return;
-    auto ready = node.engine->take_ready();
-    if (!ready) return;
-    for (const RaftMessage& message : ready->messages)
-        if (!message.after_sync || settings_.mutation == Mutation::no_wait_for_the_disk)
-            send(node, message);
-    for (const RaftEntry& entry : ready->entries) invariants_.stored(node.id, entry);
-    RaftWrite write = node.log->store(*ready);
-    if (ready->snapshot) {
-        // Its state is there with its log, or neither is.
-        const std::uint64_t index = ready->snapshot->index;
-        if (!node.incoming.contains(index)) return invariants_.violated("a snapshot without state");
-        write.changes.written.push_back(applied_row(index, node.incoming.at(index)));
-    }
-    node.writing = Writing{.ready = std::move(*ready), .write = std::move(write)};
-    if (settings_.mutation == Mutation::no_wait_for_the_disk) {
-        node.writing->write.durability = Durability::deferred;
-        after(disk_delay(node), node, [](Node& up) { up.disk->sync(); });
-        return finish(node);
-    }
-    after(disk_delay(node), node, [this](Node& up) { finish(up); });
-}
-
-// Steps 3 and 4, when the disk has it.
-void Cluster::finish(Node& node) {
-    const Writing writing = std::move(*node.writing);
-    node.writing.reset();
-    RowChanges state;
-    if (writing.ready.snapshot) {
-        const auto& [index, term, members] = *writing.ready.snapshot;
-        node.state = node.incoming.at(index);
-        node.applied = index;
-        node.members = members;
-        invariants_.took_over(node.id, index, node.state);
-        // A later one may have come meanwhile.
-        node.incoming.erase(node.incoming.begin(), node.incoming.upper_bound(index));
-    }
-    (void)node.disk->change(writing.write.changes, writing.write.durability);
-    if (settings_.mutation != Mutation::no_wait_for_the_disk)
-        for (const RaftMessage& message : writing.ready.messages)
-            if (message.after_sync) send(node, message);
-    apply(node, writing.ready, state);
-    if (!state.written.empty()) (void)node.disk->change(state, Durability::deferred);
-    check(node, node.engine->advance());
-    work(node);
-}
-
-void Cluster::apply(Node& node, const RaftReady& ready, RowChanges& changes) {
-    for (const auto& [entry, change] : ready.committed) {
-        if (entry.index != node.applied + 1) invariants_.violated("an entry was left out");
-        count_copies(node, entry);
-        node.state = invariants_.applied(node.id, entry, node.state);
-        node.applied = entry.index;
-        note(entry.index * 31 + static_cast<std::uint64_t>(node.id));
-        if (!change) continue;
-        members_change_ = true;
-        node.members = changed(node.members, *change);
-        changes.written.push_back(node.log->store_members(node.members, entry.index));
-    }
-    if (!ready.committed.empty()) changes.written.push_back(applied_row(node.applied, node.state));
-    for (const ReadAnswer& read : ready.reads) {
+    const RaftOutput output = node.engine->take_output();
+    for (const RaftMessage& message : output.messages) send(node, message);
+    for (const ReadAnswer& read : output.reads) {
         ++read_answers_;
         invariants_.answered(read.context, read.index);
     }
+    if (node.must_sync != 0 && !node.is_syncing) begin_sync(node);
+    if (node.writing) return;
+    if (auto ready = node.engine->take_ready()) begin_write(node, *std::move(ready));
+}
+
+void Cluster::begin_write(Node& node, RaftReady ready) {
+    for (const RaftEntry& entry : ready.entries) invariants_.stored(node.id, entry);
+    RaftWrite write = node.log->store(ready);
+    write.durability = ready.commits_itself ? Durability::synced : Durability::deferred;
+    Digest state = node.state;
+    if (ready.snapshot) {
+        // Its state is there with its log, or neither is.
+        const std::uint64_t index = ready.snapshot->index;
+        if (!node.incoming.contains(index)) return invariants_.violated("a snapshot without state");
+        state = node.incoming.at(index);
+        write.changes.written.push_back(applied_row(index, state));
+    }
+    if (ready.committed) {
+        const auto& [entry, change] = *ready.committed;
+        if (entry.index != node.applied + 1) invariants_.violated("an entry was left out");
+        state = Invariants::state_after(entry, node.state);
+        write.changes.written.push_back(applied_row(entry.index, state));
+        if (change)
+            write.changes.written.push_back(
+                node.log->store_members(changed(node.members, *change), entry.index));
+    }
+    node.writing = Writing{.ready = std::move(ready), .write = std::move(write), .state = state};
+    after(disk_delay(node), node, [this](Node& up) { finish(up); });
+}
+
+void Cluster::finish(Node& node) {
+    const auto [ready, write, state] = *std::exchange(node.writing, std::nullopt);
+    (void)node.disk->change(write.changes, write.durability);
+    if (ready.snapshot) {
+        node.applied = ready.snapshot->index;
+        invariants_.took_over(node.id, node.applied, state);
+        // A later one may have come meanwhile.
+        node.incoming.erase(node.incoming.begin(), node.incoming.upper_bound(node.applied));
+    }
+    if (ready.committed) {
+        const auto& [entry, change] = *ready.committed;
+        count_copies(node, entry);
+        invariants_.applied(node.id, entry, node.state);
+        node.applied = entry.index;
+        note(entry.index * 31 + static_cast<std::uint64_t>(node.id));
+        members_change_ = members_change_ || change;
+    }
+    node.state = state;
+    node.members = node.log->members();
+    check(node, node.engine->advance());
+    if (ready.commits_itself || settings_.mutation == Mutation::no_wait_for_the_disk)
+        check(node, node.engine->synced(ready.number));
+    if (ready.must_sync && !ready.commits_itself) node.must_sync = ready.number;
+    work(node);
+}
+
+void Cluster::begin_sync(Node& node) {
+    node.is_syncing = true;
+    const auto ended = [this, ready = std::exchange(node.must_sync, 0),
+                        writes = node.disk->writes()](Node& up) {
+        up.disk->sync_first(writes);
+        up.is_syncing = false;
+        check(up, up.engine->synced(ready));
+        work(up);
+    };
+    after(disk_delay(node), node, ended);
 }
 
 }  // namespace keyledger

@@ -23,7 +23,7 @@ namespace keyledger {
 // What is broken on purpose, to see that it is noticed.
 enum class Mutation : std::uint8_t {
     none,
-    no_wait_for_the_disk,  // sends, applies and goes on before anything is synced
+    no_wait_for_the_disk,  // a sync is reported when it begins
     hard_state_not_kept,   // a start knows of term and vote only what the entries tell
 };
 
@@ -103,6 +103,7 @@ private:
     struct Writing {
         RaftReady ready;
         RaftWrite write;
+        Digest state;  // after it
     };
     struct Node {
         NodeId id = no_node;
@@ -111,6 +112,9 @@ private:
         std::optional<RaftDisk> log;
         std::optional<RaftEngine> engine;
         std::optional<Writing> writing;
+        std::uint64_t must_sync =
+            0;  // the newest ready that was written and waits for a sync to begin
+        bool is_syncing = false;
         std::map<std::uint64_t, Digest> incoming;  // states that came beside snapshots
         std::uint64_t applied = 0;
         Digest state{};
@@ -127,11 +131,12 @@ private:
 
     void tick(Node& node);
     void work(Node& node);
+    void begin_write(Node& node, RaftReady ready);
     void finish(Node& node);
+    void begin_sync(Node& node);
     void send(Node& node, const RaftMessage& message);
     void report(const Node& node, const RaftMessage& message, RaftEngine::SnapshotOutcome outcome);
     void arrive(NodeId from, const RaftMessage& message, const std::optional<Digest>& state);
-    void apply(Node& node, const RaftReady& ready, RowChanges& changes);
     void count_copies(const Node& node, const RaftEntry& entry);
     void check(Node& node, RaftAnswer answer);
     void note(std::uint64_t value);

@@ -100,9 +100,10 @@ void Cluster::compact(NodeId id) {
     // Not while a write is under way that was made for the log as it is.
     if (!node.engine || node.writing || node.applied <= node.log->base_index()) return;
     check(node, node.engine->compact(node.applied));
-    auto compacted = node.log->compact(node.applied);
-    if (!compacted) return invariants_.violated(compacted.error().what);
-    const auto& write = *compacted;
+    const auto row = node.disk->row(Family::raft, entry_key(node.applied));
+    const auto entry = decode_entry(entry_key(node.applied), row.value_or(""));
+    if (!entry) return invariants_.violated("an applied entry is missing");
+    const RaftWrite write = node.log->compact(node.applied, entry->term);
     (void)node.disk->change(write.changes, write.durability);
 }
 

@@ -25,6 +25,7 @@ public:
 
     Result<void, LogFault> append(const LogBatch& batch) override;
     Result<void, LogFault> put(const std::vector<Row>& rows) override;
+    Result<void, LogFault> ingest(const std::function<void(const RowSink&)>& rows) override;
     Result<void, LogFault> erase(Family family, std::string_view from,
                                  std::string_view until) override;
     Result<void, LogFault> change(const RowChanges& changes, Durability durability) override;
@@ -38,7 +39,8 @@ public:
     // A sync has ended that began after so many writes.
     void sync_first(std::size_t count) { synced_ = std::max(synced_, count); }
     // What the next start finds: all that was synced, and the first `kept` writes after it.
-    std::unique_ptr<CrashingLog> crashed(std::size_t kept) const;
+    // Broken on purpose, it lacks the first `skipped` of those.
+    std::unique_ptr<CrashingLog> crashed(std::size_t kept, std::size_t skipped = 0) const;
 
 private:
     std::vector<std::variant<LogBatch, RowChanges>> written_;

@@ -111,9 +111,13 @@ TEST_CASE("figure 8: a leader commits older entries only with one of its own ter
     // It goes, and the one with the entry of term 3 still wins, and replaces what a majority had.
     cluster.crash(one);
     cluster.crash(two);
-    cluster.set_watch(nullptr);
+    // The two that are left would win with entry 2 as well, so they may only answer.
+    cluster.set_watch([](NodeId from, const RaftMessage& message) {
+        return from == five || !message.bytes.starts_with("\x08\x11");  // MsgPreVote
+    });
     cluster.start(five);
     require_leader(cluster);
+    cluster.set_watch(nullptr);
     CHECK(cluster.leader() == five);
     CHECK(cluster.applied(five) >= 3);
     cluster.start(one);

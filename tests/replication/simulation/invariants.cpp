@@ -35,12 +35,15 @@ void Invariants::stored(NodeId node, const RaftEntry& entry) {
                  " of term " + std::to_string(entry.term));
 }
 
-Digest Invariants::applied(NodeId node, const RaftEntry& entry, const Digest& before) {
-    const Digest after = digest_of(entry, view_of(before));
+Digest Invariants::state_after(const RaftEntry& entry, const Digest& before) {
+    return digest_of(entry, view_of(before));
+}
+
+void Invariants::applied(NodeId node, const RaftEntry& entry, const Digest& before) {
+    const Digest after = state_after(entry, before);
     const auto [known, is_new] = states_.emplace(entry.index, after);
     if (known->second != after)
         violated(name_of(node) + " applied another entry " + std::to_string(entry.index));
-    return after;
 }
 
 void Invariants::took_over(NodeId node, std::uint64_t index, const Digest& state) {

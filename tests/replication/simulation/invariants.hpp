@@ -19,8 +19,9 @@ public:
     // Where index and term are the same, the entry is.
     void stored(NodeId node, const RaftEntry& entry);
     // What was applied once, anywhere, is what every node applies at that index, for ever. `before`
-    // is the node's state; returns the one after it.
-    Digest applied(NodeId node, const RaftEntry& entry, const Digest& before);
+    // is the node's state.
+    void applied(NodeId node, const RaftEntry& entry, const Digest& before);
+    static Digest state_after(const RaftEntry& entry, const Digest& before);
     // A node took this state over, as of an index.
     void took_over(NodeId node, std::uint64_t index, const Digest& state);
     // A read sees all that was applied anywhere when it was asked for.

@@ -1,5 +1,6 @@
 #include "tests/replication/simulation/ledger_cluster.hpp"
 
+#include "ledger/log/tree_rows.hpp"
 #include "projections/replay/replay.hpp"
 #include "tests/replication/simulation/ledger_node.hpp"
 #include "tests/support/given.hpp"
@@ -21,7 +22,7 @@ constexpr Millis time_ahead_max = clocks_apart_max + Millis(300);
 // For the others to hear of a clock that was set, before another one is.
 constexpr Millis clocks_set_every{5000};
 // One in so many is far slower than the others.
-constexpr int slow_writes = 30;
+constexpr int slow_jobs = 30;
 
 std::string name_of(NodeId node) {
     return "node " + std::to_string(static_cast<std::uint64_t>(node));
@@ -83,7 +84,7 @@ void LedgerCluster::make_log(Node& node) const {
 void LedgerCluster::start(NodeId id) {
     Node& node = at(id);
     node.skew = Millis(draw(time_.random(), -200, 200));
-    auto running = std::make_unique<Running>(*node.log, wall(node), time_.random()());
+    auto running = std::make_unique<Running>(*this, node, wall(node), time_.random()());
     const RestoreResult restored = restore(*node.log, running->tables, Rebuild::if_needed);
     if (const auto problem = problem_of(restored))
         return history_.violated(name_of(id) + " can't start: " + *problem);
@@ -92,7 +93,7 @@ void LedgerCluster::start(NodeId id) {
     settings.raft.message_entries_bytes_max = 16'384;
     settings.entries_kept_max = settings_.entries_kept_max;
     auto opened = Replica::open(*node.log, running->tables, running->applier, running->random,
-                                settings, std::nullopt);
+                                settings, node.checkpoint);
     if (!opened) return history_.violated(name_of(id) + " can't start: " + opened.error().what);
     running->replica = std::move(*opened);
     running->commits.emplace(*running->replica, settings_.mutation);
@@ -120,14 +121,11 @@ void LedgerCluster::crash(NodeId id) {
     if (!node.running) return;
     ++node.life;
     node.shown_members = node.running->tables.nodes();
-    std::size_t kept = draw<std::size_t>(time_.random(), 0, node.log->unsynced());
-    // What was being written may have come through, and then all before it has.
-    const std::optional<ReplicaStep>& step = node.running->writing;
-    if (step && !step->may_sync_apart && draw(time_.random(), 0, 1) == 1) {
-        (void)node.running->writing->write(*node.log);
-        kept = node.log->unsynced();
-    }
-    auto left = node.log->crashed(kept);
+    // What was being written may have come through.
+    if (node.running->writing && draw(time_.random(), 0, 1) == 1) (void)node.running->writing();
+    const auto kept = draw<std::size_t>(time_.random(), 0, node.log->unsynced());
+    const bool has_hole = settings_.mutation == LedgerMutation::logs_out_of_order && kept > 1;
+    auto left = node.log->crashed(kept, has_hole ? 1 : 0);
     node.running.reset();  // before the log that it is on
     node.log = std::move(left);
 }
@@ -142,7 +140,8 @@ void LedgerCluster::isolate(NodeId node) {
 void LedgerCluster::mend() {
     cuts_.clear();
     lost_per_mille_ = 0;
-    for (auto& [id, node] : nodes_) node.sync_delay = node.link_delay = Millis(0);
+    for (auto& [id, node] : nodes_)
+        node.write_delay = node.sync_delay = node.link_delay = Millis(0);
 }
 
 void LedgerCluster::run_for(Millis duration) {
@@ -195,99 +194,86 @@ void LedgerCluster::tick(Node& node) {
     node.ticked_at = time_.now();
     watch_clocks(node);
     follow_ledger(node);
+    sign(node);
     if (++node.running->ticks % ticks_between_clocks == 0) tell_clocks(node);
     after(tick_length + Millis(draw(time_.random(), 0, 3)) - tick_jitter / 2, node,
           [this](Node& up) { tick(up); });
     work(node);
 }
 
-// Steps and turns of the sequencer, until one waits for the disk or there is nothing to do.
+// The replica and the sequencer take turns, until all that is left waits for the disk or the
+// network.
 void LedgerCluster::work(Node& node) {
+    Running& running = *node.running;
     try {
-        while (!node.running->writing || finish_apart(node)) {
-            node.running->commits->write_what_waits();
-            poll(node);
-            std::optional<ReplicaStep> step = node.running->replica->begin();
-            if (!step) {
-                node.running->commits->tell();
-                poll(node);  // which may propose
-                step = node.running->replica->begin();
-            }
-            if (!step || !run_step(node, std::move(*step))) return;
+        std::size_t handlers = 0;
+        for (bool is_told = false; !is_told || handlers > 0; is_told = true) {
+            if (const auto ran = running.replica->run(running); !ran)
+                return history_.violated(name_of(node.id) + ": " + ran.error().what);
+            check_shown(node);
+            if (!is_told) running.commits->tell();
+            handlers = running.context.poll();
         }
-        poll(node);
     } catch (const EndOfProcess& fault) {
         history_.violated(name_of(node.id) + " ended: " + fault.what());
     }
 }
 
-// False if it waits for the disk.
-bool LedgerCluster::run_step(Node& node, ReplicaStep step) {
-    for (const RaftMessage& message : step.at_once) send(node, message);
-    if (step.batch && step.batch->events.empty()) ++snapshots_taken_;
-    const bool waits =
-        step.writes() && settings_.mutation != LedgerMutation::no_wait_for_the_disk;
-    const bool syncs = step.syncs();
-    if (step.may_sync_apart || (step.writes() && !waits)) {
-        step.change.durability = Durability::deferred;
-        (void)step.write(*node.log);
-    }
-    node.running->writing = std::move(step);
-    if (!waits) {
-        finish(node);
-        return true;
-    }
-    if (node.running->writing->may_sync_apart) {
-        const bool is_idle = node.running->unsynced.is_empty();
-        node.running->unsynced.add();
-        if (is_idle) begin_sync(node);
-        return finish_apart(node);
-    }
-    after(disk_delay(node) + (syncs ? node.sync_delay : Millis(0)), node, [this](Node& up) {
-        if (const auto written = up.running->writing->write(*up.log); !written)
+// A write reaches the log a moment before the replica hears of it, as on another thread.
+void LedgerCluster::begin(Node& node, DiskJob job) {
+    if (!job.write) return begin_sync(node);
+    node.running->writing = std::move(job.write);
+    const Millis delay = disk_delay(node) + node.write_delay +
+                         (job.sync == DiskJob::Sync::within ? node.sync_delay : Millis(0));
+    after(delay, node, [this, sync = job.sync](Node& up) {
+        if (const auto written = std::exchange(up.running->writing, nullptr)(); !written)
             return history_.violated(name_of(up.id) + ": " + written.error().what);
-        finish(up);
-        work(up);
+        up.running->is_log_ahead = true;
+        after(Millis(draw(time_.random(), 0, 1)), up, [this, sync](Node& same) {
+            same.running->is_log_ahead = false;
+            same.running->replica->written();
+            if (sync == DiskJob::Sync::after) begin_sync(same);
+            work(same);
+        });
     });
-    return false;
 }
 
 void LedgerCluster::begin_sync(Node& node) {
-    const std::uint64_t step = node.running->unsynced.written();
-    const std::size_t writes = node.log->writes();
-    after(disk_delay(node) + node.sync_delay, node, [this, step, writes](Node& up) {
+    const bool is_early = reports_sync_early(node);
+    if (is_early) node.running->replica->synced();
+    const auto ended = [this, is_early, writes = node.log->writes()](Node& up) {
         up.log->sync_first(writes);
-        if (const auto held = up.running->unsynced.synced(step)) send(up, *held);
-        if (!up.running->unsynced.is_empty()) begin_sync(up);
+        if (!is_early) up.running->replica->synced();
         work(up);
-    });
+    };
+    after(disk_delay(node) + node.sync_delay, node, ended);
 }
 
-// A server overtakes only slow syncs. Here a node overtakes all that it may.
-bool LedgerCluster::finish_apart(Node& node) {
-    const Running& running = *node.running;
-    if (!running.writing->may_sync_apart) return false;
-    if (!running.unsynced.is_empty() && !running.replica->may_overtake_sync() &&
-        settings_.mutation != LedgerMutation::counts_unsynced)
-        return false;
-    finish(node);
-    return true;
+bool LedgerCluster::reports_sync_early(const Node& node) const {
+    const RaftStatus status = node.running->replica->engine().status();
+    if (status.role == RaftRole::candidate)
+        return settings_.mutation == LedgerMutation::early_vote_request;
+    if (status.role == RaftRole::leader)
+        return settings_.mutation == LedgerMutation::leader_counts_early;
+    return status.leader != no_node && settings_.mutation == LedgerMutation::early_acknowledgement;
 }
 
-void LedgerCluster::finish(Node& node) {
-    Running& running = *node.running;
-    ReplicaStep step = std::move(*running.writing);
-    running.writing.reset();
-    if (settings_.mutation != LedgerMutation::acknowledges_unsynced)
-        running.unsynced.hold_acknowledgements(step.after_write);
-    for (const RaftMessage& message : step.after_write) send(node, message);
-    const std::uint64_t before = node.log->next_seq();
-    if (const auto finished = running.replica->finish(); !finished)
-        return history_.violated(name_of(node.id) + ": " + finished.error().what);
+// Who leads twice in a term can give two entries the same index and term. An only voter may win a
+// term again that nobody has heard of.
+void LedgerCluster::stepped(Node& node) {
     watch_clocks(node);
-    if (node.checked == node.log->next_seq() && before == node.log->next_seq()) return;
+    const Replica& replica = *node.running->replica;
+    const RaftStatus status = replica.engine().status();
+    if (status.role != RaftRole::leader || replica.members().voters.size() == 1) return;
+    const std::pair leader(node.id, node.life);
+    if (!node.own_history && leaders_.emplace(status.term, leader).first->second != leader)
+        history_.violated("term " + std::to_string(status.term) + " was won twice");
+}
+
+void LedgerCluster::check_shown(Node& node) {
+    if (node.running->is_log_ahead || node.checked == node.log->next_seq()) return;
     LedgerHistory& history = node.own_history ? *node.own_history : history_;
-    history.shown(name_of(node.id), *node.log, node.checked, running.tables,
+    history.shown(name_of(node.id), *node.log, node.checked, node.running->tables,
                   noon + time_.now() + time_ahead_max);
     if (!history.violation().empty()) history_.violated(history.violation());
     node.checked = node.log->next_seq();
@@ -295,9 +281,16 @@ void LedgerCluster::finish(Node& node) {
              1099511628211u;
 }
 
-void LedgerCluster::poll(Node& node) {
-    while (node.running->context.poll() > 0) {
-    }
+// As the signer does. A start refuses a ledger that doesn't extend its checkpoint.
+void LedgerCluster::sign(Node& node) {
+    auto& signing = node.running->signing;
+    const DiskProgress& progress = node.running->replica->disk_progress();
+    const std::optional<CompactRange> tree = range_beside(*node.log);
+    if (!signing && tree && tree->size() == node.running->tables.next_seq())
+        signing = {tree->head(), progress.must_sync()};
+    const bool is_early = settings_.mutation == LedgerMutation::early_checkpoint;
+    if (signing && (is_early || progress.durable() >= signing->second))
+        node.checkpoint = std::exchange(signing, std::nullopt)->first;
 }
 
 void LedgerCluster::check(const Node& node, RaftAnswer answer) {
@@ -308,8 +301,7 @@ void LedgerCluster::check(const Node& node, RaftAnswer answer) {
 
 Millis LedgerCluster::disk_delay(const Node& node) {
     if (settings_.is_calm) return Millis(1);
-    const Millis delay(
-        draw(time_.random(), 1, draw(time_.random(), 1, slow_writes) == 1 ? 600 : 3));
+    const Millis delay(draw(time_.random(), 1, draw(time_.random(), 1, slow_jobs) == 1 ? 600 : 3));
     return std::max(delay, node.stalled_until - time_.now());
 }
 

@@ -52,7 +52,8 @@ public:
     bool is_up(NodeId node) const { return at(node).running != nullptr; }
     // Its disk finishes nothing before then.
     void stall(NodeId node, Millis duration) { at(node).stalled_until = time_.now() + duration; }
-    // Until `mend`, each of its syncs, or each message to or from it, takes at least so long.
+    // Until `mend`, each of its writes, syncs, or messages to or from it, takes at least so long.
+    void slow_writes(NodeId node, Millis delay) { at(node).write_delay = delay; }
     void slow_disk(NodeId node, Millis delay) { at(node).sync_delay = delay; }
     void slow_link(NodeId node, Millis delay) { at(node).link_delay = delay; }
 
@@ -72,8 +73,10 @@ public:
     void transfer(NodeId node, NodeId to);
     // As a leader does that stops.
     void retire(NodeId node);
-    // A read that a majority confirms, as each read lease needs one.
+    // A read that a majority confirms.
     void confirm(NodeId node, ReadConfirmed confirmed);
+    // Of a node that is up.
+    Replica& replica(NodeId node);
 
     // A node that is down has shown a member that is up and can be reached from it.
     bool can_ask_member(NodeId node) const;
@@ -111,7 +114,8 @@ private:
         PeerHello hello;                   // as of its last start
         std::shared_ptr<const MemberNodes> shown_members;  // when it went down
         std::unique_ptr<LedgerHistory> own_history;        // since it was recovered
-        Millis stalled_until{0}, sync_delay{0}, link_delay{0};
+        std::optional<TreeHead> checkpoint;                // its file outlives a crash
+        Millis stalled_until{0}, write_delay{0}, sync_delay{0}, link_delay{0};
         Millis skew{0}, clock_off{0}, ticked_at{0};
     };
 
@@ -138,11 +142,12 @@ private:
     void watch_clocks(Node& node);
     void tell_clocks(Node& node);
     void work(Node& node);
-    bool run_step(Node& node, ReplicaStep step);
+    void begin(Node& node, DiskJob job);
     void begin_sync(Node& node);
-    bool finish_apart(Node& node);
-    void finish(Node& node);
-    void poll(Node& node);
+    bool reports_sync_early(const Node& node) const;
+    void stepped(Node& node);
+    void check_shown(Node& node);
+    void sign(Node& node);
     void send(Node& node, const RaftMessage& message);
     void arrive(NodeId from, const RaftMessage& message, std::optional<std::uint64_t> next_seq);
     void check(const Node& node, RaftAnswer answer);
@@ -157,6 +162,7 @@ private:
     std::uint64_t voters_ = 0;
     Millis clocks_set_{0};
     LedgerHistory history_;
+    std::map<std::uint64_t, std::pair<NodeId, std::uint64_t>> leaders_;  // by term: node and life
     std::uint64_t snapshots_taken_ = 0, messages_lost_ = 0, trace_ = 0;
 };
 

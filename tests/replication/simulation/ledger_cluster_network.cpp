@@ -87,12 +87,13 @@ void LedgerCluster::arrive(NodeId from, const RaftMessage& message,
         std::vector<StoredEvent> events;
         for (std::uint64_t seq = first; seq < end; ++seq)
             events.push_back(*at(from).log->read(seq));
-        node.running->replica->take_events(first, std::move(events), [] {});
+        node.running->replica->take_events(first, std::move(events), [](bool) {});
         work(node);
         time_.after(network_delay(),
                     [this, from, message, next_seq] { arrive(from, message, next_seq); });
         return;
     }
+    if (next_seq) ++snapshots_taken_;
     check(node, node.running->replica->engine().step(message.bytes));
     work(node);
 }
@@ -126,6 +127,10 @@ void LedgerCluster::confirm(NodeId node, ReadConfirmed confirmed) {
     work(at(node));
 }
 
+Replica& LedgerCluster::replica(NodeId node) {
+    return *at(node).running->replica;
+}
+
 std::optional<NodeId> LedgerCluster::leader() const {
     std::optional<NodeId> found;
     std::uint64_t term = 0;
@@ -144,7 +149,7 @@ bool LedgerCluster::is_whole() const {
     if (!leading) return false;
     const auto found = members(*leading);
     return std::all_of(found.begin(), found.end(), [&](const RaftMember& member) {
-        return is_up(member.node) && at(member.node).log->next_seq() == history_.size();
+        return is_up(member.node) && at(member.node).checked == history_.size();
     });
 }
 

@@ -72,7 +72,9 @@ TEST_CASE("the same seed gives the same life of ledgers") {
 
 TEST_CASE("a simulation of ledgers notices what is broken on purpose") {
     const auto mutation =
-        GENERATE(LedgerMutation::no_wait_for_the_disk, LedgerMutation::torn_batches,
+        GENERATE(LedgerMutation::early_vote_request, LedgerMutation::early_acknowledgement,
+                 LedgerMutation::leader_counts_early, LedgerMutation::early_checkpoint,
+                 LedgerMutation::logs_out_of_order, LedgerMutation::torn_batches,
                  LedgerMutation::unknown_is_committed, LedgerMutation::repeats_are_new,
                  LedgerMutation::clocks_are_trusted, LedgerMutation::nobody_is_asked);
     constexpr std::uint64_t lives_at_most = 100;
@@ -85,7 +87,8 @@ TEST_CASE("a simulation of ledgers notices what is broken on purpose") {
     }
     INFO("after " << seed << " lives");
     CHECK_FALSE(violation.empty());
-    std::cout << "noticed after " << seed - 1 << " lives: " << violation << "\n";
+    std::cout << "mutation " << static_cast<int>(mutation) << " noticed after " << seed - 1
+              << " lives: " << violation << "\n";
 }
 
 }  // namespace keyledger

@@ -57,7 +57,7 @@ private:
     void fail() {
         if (ended_) return;
         const NodeId node = any_of(cluster_.nodes()), other = any_of(cluster_.nodes());
-        switch (pick(members_change_ ? 12 : 10)) {
+        switch (pick(members_change_ ? 14 : 12)) {
             case 0:
                 count("crashes");
                 cluster_.crash(node);
@@ -99,17 +99,51 @@ private:
                     count("slow links");
                     cluster_.slow_link(node, Millis(50 + pick(1000)));
                 } else {
-                    count("slow disks");
-                    cluster_.slow_disk(node, Millis(50 + pick(pick(2) == 0 ? 500 : 4950)));
+                    slow_down_disks(node);
                 }
                 break;
             case 9:
                 set_clock(node);
                 break;
+            case 10:
+                if (pick(4) != 0) break;  // or there would be little life between them
+                count("power cuts everywhere");
+                cut_power();
+                break;
+            case 11:
+                if (pick(2) == 0) cut_power_in_election(node);
+                break;
             default:
                 change_members();
         }
         cluster_.time().after(Millis(30 + pick(pause_)), [this] { fail(); });
+    }
+
+    void slow_down_disks(NodeId node) {
+        const Millis delay(50 + pick(pick(2) == 0 ? 500 : 4950));
+        const int kind = pick(4);
+        count(kind == 0 ? "slow writes" : kind == 1 ? "slow syncs everywhere" : "slow syncs");
+        if (kind == 0) return cluster_.slow_writes(node, delay);
+        for (const NodeId one : kind == 1 ? cluster_.nodes() : std::vector{node})
+            cluster_.slow_disk(one, delay);
+    }
+
+    // What was on its way is gone when the power returns.
+    void cut_power() {
+        if (ended_) return;
+        for (const NodeId node : cluster_.nodes()) cluster_.crash(node);
+        cluster_.time().after(Millis(300), [this] { start_all(); });
+    }
+
+    // The power fails while the successor stands, or just after it has won.
+    void cut_power_in_election(NodeId successor) {
+        const auto leader = cluster_.leader();
+        if (!leader) return;
+        count("power cuts in elections");
+        if constexpr (requires { cluster_.slow_disk(successor, Millis(0)); })
+            cluster_.slow_disk(successor, Millis(100));
+        (void)cluster_.transfer(*leader, successor);
+        cluster_.time().after(Millis(10 + pick(pick(2) == 0 ? 50 : 250)), [this] { cut_power(); });
     }
 
     // Of ledgers alone: engines have none.

@@ -19,17 +19,11 @@ asio::awaitable<CommitLog::Committed> SimulatedCommitLog::commit(GrowingBatch& b
 }
 
 asio::awaitable<Result<void, LogFault>> SimulatedCommitLog::write(Work work) {
-    auto wait = [this, work = std::move(work)](
-                    std::function<void(Result<void, LogFault>)> written) mutable {
-        waiting_.push_back([work = std::move(work), written = std::move(written)] {
-            written(work());
-        });
+    using Written = Result<void, LogFault>;
+    auto wait = [this, work = std::move(work)](const Reply<Written>& written) mutable {
+        replica_.write_aside(std::move(work), [written] { written(); });
     };
-    return await_reply<Result<void, LogFault>>(std::move(wait));
-}
-
-void SimulatedCommitLog::write_what_waits() {
-    for (; !waiting_.empty(); waiting_.pop_front()) waiting_.front()();
+    return await_reply<Written>(std::move(wait));
 }
 
 void SimulatedCommitLog::tell() {

@@ -1,12 +1,11 @@
 #pragma once
-// Commits to a replica whose steps the simulation runs: what RaftCommitLog does, without its time
-// and its threads.
+// Commits to a replica that the simulation runs: what RaftCommitLog does, without its time and its
+// threads.
 
 #include "ledger/base/result.hpp"
 #include "replication/commit/commit_log.hpp"
 #include "replication/raft/replica.hpp"
 
-#include <deque>
 #include <functional>
 
 namespace keyledger {
@@ -14,14 +13,16 @@ namespace keyledger {
 // What is broken on purpose, to see that it is noticed.
 enum class LedgerMutation : std::uint8_t {
     none,
-    no_wait_for_the_disk,  // sends, applies and goes on before anything is synced
-    acknowledges_unsynced,  // a follower that overtakes its sync holds nothing back
-    counts_unsynced,        // a leader overtakes its sync before the others have committed
-    torn_batches,          // what is applied gets to the disk before its events
-    unknown_is_committed,  // a batch of unknown outcome is said to be committed
-    repeats_are_new,       // uses that are told of again count as others
-    clocks_are_trusted,    // whoever leads decides, whatever its clock says
-    nobody_is_asked,       // a stopped node goes on alone, whoever else runs
+    early_vote_request,     // a candidate's sync is reported when it begins
+    early_acknowledgement,  // so is a follower's
+    leader_counts_early,    // so is a leader's
+    early_checkpoint,       // a checkpoint doesn't wait for its sync
+    logs_out_of_order,      // a power cut leaves writes behind one that it takes
+    torn_batches,           // what is applied gets to the disk before its events
+    unknown_is_committed,   // a batch of unknown outcome is said to be committed
+    repeats_are_new,        // uses that are told of again count as others
+    clocks_are_trusted,     // whoever leads decides, whatever its clock says
+    nobody_is_asked,        // a stopped node goes on alone, whoever else runs
 };
 
 class SimulatedCommitLog final : public CommitLog {
@@ -38,8 +39,7 @@ public:
     boost::asio::awaitable<Result<void, LogFault>> write(Work work) override;
     void stop() override {}
 
-    // Between two steps of the replica.
-    void write_what_waits();
+    // After the replica has run.
     void tell();
     void hold(bool is_held) { is_held_ = is_held; }
 
@@ -47,7 +47,6 @@ private:
     Replica& replica_;
     const LedgerMutation mutation_;
     std::function<void()> changed_ = [] {};
-    std::deque<std::function<void()>> waiting_;
     bool is_held_ = false;
 };
 

@@ -6,7 +6,7 @@ namespace keyledger {
 
 Result<void, LogFault> SimulatedDisk::change(const RowChanges& changes, Durability durability) {
     unsynced_.push_back(changes);
-    if (durability == Durability::synced) sync();
+    if (durability == Durability::synced) sync_first(writes());
     return seen.change(changes, durability);
 }
 
@@ -16,15 +16,14 @@ std::optional<std::string> SimulatedDisk::durable_row(Family family, const std::
     return found->second;
 }
 
-void SimulatedDisk::sync() {
-    for (const RowChanges& changes : unsynced_) make(changes, durable_);
-    unsynced_.clear();
+void SimulatedDisk::sync_first(std::size_t count) {
+    for (; synced_ < count; ++synced_, unsynced_.pop_front()) make(unsynced_.front(), durable_);
 }
 
 void SimulatedDisk::crash(std::size_t kept) {
     assert(kept <= unsynced_.size());
     unsynced_.resize(kept);
-    sync();
+    sync_first(writes());
     RowChanges anew;
     for (const Family family : {Family::raft, Family::meta})
         anew.erased.push_back({family, "", "\xff"});

@@ -6,10 +6,10 @@
 #include "tests/support/forwarding_log.hpp"
 
 #include <cstddef>
+#include <deque>
 #include <map>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace keyledger {
 
@@ -28,8 +28,9 @@ public:
     // What stays if the current goes now; nothing if the row does not.
     std::optional<std::string> durable_row(Family family, const std::string& key) const;
     std::size_t unsynced() const { return unsynced_.size(); }
-    // All up to now is on the disk.
-    void sync();
+    std::size_t writes() const { return synced_ + unsynced_.size(); }
+    // A sync has ended that began after so many writes.
+    void sync_first(std::size_t count);
     // Loses the unsynced changes but for the first `kept`: they reach the disk in order.
     void crash(std::size_t kept);
 
@@ -39,7 +40,8 @@ private:
     static void make(const RowChanges& changes, Rows& rows);
 
     Rows durable_;
-    std::vector<RowChanges> unsynced_;
+    std::size_t synced_ = 0;
+    std::deque<RowChanges> unsynced_;
 };
 
 }  // namespace keyledger

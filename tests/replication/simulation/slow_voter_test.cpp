@@ -1,7 +1,8 @@
-// One voter's syncs are slow, in a simulated cluster that is otherwise healthy.
+// Disks are slow, in a simulated cluster that is otherwise healthy.
 
 #include "tests/replication/simulation/ledger_clients.hpp"
 #include "tests/replication/simulation/ledger_cluster.hpp"
+#include "tests/support/given.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -50,6 +51,96 @@ TEST_CASE("one slow disk of three holds up no read and no change, even on its ow
     CHECK(cluster.history().violation().empty());
 }
 
+TEST_CASE("slow syncs at all voters hold up no read, and cost no election") {
+    CalmCluster cluster(GENERATE(3U, 5U));
+    const Millis delay(GENERATE(600, 2000));
+    for (const NodeId node : cluster.nodes()) cluster.slow_disk(node, delay);
+    const std::uint64_t term = cluster.replica(cluster.first).engine().status().term;
+    cluster.clients.start();
+    cluster.expect_prompt_reads();
+    CHECK(cluster.replica(cluster.first).engine().status().term == term);
+    CHECK(cluster.run_until([&] { return cluster.clients.answered() > 0; }, 5 * delay));
+    CHECK(cluster.history().violation().empty());
+}
+
+TEST_CASE("a leader whose write blocks confirms its lead, but a read waits for the commit index") {
+    CalmCluster cluster(3);
+    Replica& leader = cluster.replica(cluster.first);
+    cluster.slow_writes(cluster.first, Millis(3000));
+    cluster.submit(cluster.first, asked(new_key(2)), [](const Submitted&) {});
+    REQUIRE(cluster.run_until([&] { return leader.engine().status().commit > leader.applied(); },
+                              Millis(4000)));
+    const std::uint64_t commit = leader.engine().status().commit;
+    std::optional<std::uint64_t> lead, read;
+    leader.confirm(200, [&](std::optional<std::uint64_t> at) { read = at; });
+    leader.confirm_lead(10, [&](std::optional<std::uint64_t> at) { lead = at; });
+    cluster.run_for(Millis(100));
+    CHECK(lead == commit);
+    CHECK_FALSE(read);
+    REQUIRE(cluster.run_until([&] { return read.has_value(); }, Millis(7000)));
+    CHECK(leader.applied() >= commit);
+}
+
+TEST_CASE("voters with slow syncs elect a leader in a few terms") {
+    const auto [delay, limit] =
+        GENERATE(table<int, int>({{600, 12'000}, {2000, 40'000}, {4000, 90'000}}));
+    for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+        CAPTURE(delay, seed);
+        CalmCluster cluster(3, LedgerMutation::none, seed);
+        const std::uint64_t term = cluster.replica(cluster.first).engine().status().term;
+        for (const NodeId node : cluster.nodes()) cluster.slow_disk(node, Millis(delay));
+        cluster.crash(cluster.first);
+        REQUIRE(cluster.run_until([&] { return cluster.leader().has_value(); }, Millis(limit)));
+        CHECK(cluster.replica(cluster.followers[0]).engine().status().term <= term + 8);
+    }
+}
+
+TEST_CASE("a voter whose disk hangs falls silent after 15 seconds, and returns with it") {
+    const bool at_leader = GENERATE(true, false);
+    CalmCluster cluster(3);
+    const NodeId hung = at_leader ? cluster.first : cluster.followers[0];
+    cluster.slow_disk(hung, Millis(25'000));
+    cluster.submit(cluster.first, asked(new_key(2)), [](const Submitted&) {});
+    cluster.run_for(Millis(14'000));
+    cluster.mend();
+    CHECK_FALSE(cluster.replica(hung).is_silent());
+    CHECK(cluster.leader() == cluster.first);
+    cluster.run_for(Millis(5000));
+    CHECK(cluster.replica(hung).is_silent());
+    CHECK(cluster.leader().value_or(hung) != hung);
+    cluster.run_for(Millis(7000));
+    cluster.expect_prompt_reads();
+    CHECK(cluster.is_whole());
+}
+
+TEST_CASE("an only voter with a hung disk falls silent only for an overdue change") {
+    CalmCluster cluster(1);
+    Replica& replica = cluster.replica(cluster.first);
+    cluster.slow_disk(cluster.first, Millis(60'000));
+    cluster.submit(cluster.first, asked(new_key(2)), [](const Submitted&) {});
+    cluster.run_for(Millis(9000));
+    CHECK_FALSE(replica.is_stalled());
+    cluster.run_for(Millis(11'000));
+    CHECK(replica.is_stalled());
+    cluster.expect_prompt_reads();
+    replica.set_overdue(true);
+    std::optional<bool> is_confirmed;
+    replica.confirm_lead(10,
+                         [&](std::optional<std::uint64_t> at) { is_confirmed = at.has_value(); });
+    cluster.run_for(Millis(1000));
+    CHECK(is_confirmed == false);
+}
+
+// Such as the repeat of a revocation, which is overdue when the disk returns.
+TEST_CASE("a silent only voter still ends a batch without events") {
+    CalmCluster cluster(1);
+    cluster.replica(cluster.first).set_overdue(true);
+    bool is_answered = false;
+    cluster.submit(cluster.first, asked(ResumeKey{key_id(1)}),
+                   [&](const Submitted&) { is_answered = true; });
+    CHECK(cluster.run_until([&] { return is_answered; }, Millis(100)));
+}
+
 TEST_CASE("an only voter confirms reads while it waits for its disk") {
     CalmCluster cluster(1);
     cluster.slow_disk(cluster.first, Millis(5000));
@@ -61,7 +152,7 @@ TEST_CASE("an unsynced copy never counts for a majority") {
     const bool at_leader = GENERATE(true, false);
     const bool is_broken = GENERATE(false, true);
     const LedgerMutation mutation =
-        at_leader ? LedgerMutation::counts_unsynced : LedgerMutation::acknowledges_unsynced;
+        at_leader ? LedgerMutation::leader_counts_early : LedgerMutation::early_acknowledgement;
     CalmCluster cluster(3, is_broken ? mutation : LedgerMutation::none);
     cluster.crash(cluster.followers[1]);
     cluster.slow_disk(at_leader ? cluster.first : cluster.followers[0], Millis(5000));

@@ -2,6 +2,7 @@
 
 #include "http/text/json_build.hpp"
 #include "http/text/json_view.hpp"
+#include "replication/disk/disk_level.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -121,8 +122,18 @@ std::string room_text(std::uint64_t bytes) {
     return gibibytes >= 10 ? grouped(gibibytes) + " GiB" : grouped(bytes >> to_mebibytes) + " MiB";
 }
 
+bool is_disk_stalled(const JsonValue& node) {
+    const JsonValue* const disk = node.find("disk");
+    const auto seconds = disk ? number_at(*disk, "oldestWriteSeconds") : std::nullopt;
+    return std::cmp_greater_equal(seconds.value_or(0), disk_stalled_after.count());
+}
+
 std::string disk_problem(const JsonValue& node) {
     const JsonValue* const disk = node.find("disk");
+    if (is_disk_stalled(node))
+        return "stalled: a write has been unfinished for " +
+               length_text(
+                   std::chrono::seconds(number_at(*disk, "oldestWriteSeconds").value_or(0)));
     const std::string level = disk ? text_at(*disk, "level") : "";
     if (level.empty() || level == "ok") return {};
     const std::string free = room_text(number_at(*disk, "freeBytes").value_or(0)) + " free): ";

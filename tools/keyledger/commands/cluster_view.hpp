@@ -32,6 +32,7 @@ std::string room_text(std::uint64_t bytes);
 // What is wrong with a node's disk, such as "nearly full (340 MiB free): no new keys can be
 // created"; empty if it has enough room, or this is unknown.
 std::string disk_problem(const JsonValue& node);
+bool is_disk_stalled(const JsonValue& node);
 
 // The node of that id; null if it is no member.
 const JsonValue* member_of(const JsonValue& cluster, std::string_view node);

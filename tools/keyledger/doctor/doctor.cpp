@@ -131,6 +131,8 @@ std::vector<Finding> look_at_metrics(const AskedServer& server, const HttpAnswer
                 way_back(std::chrono::floor<Duration>(std::chrono::system_clock::now()));
         findings.push_back(std::move(finding));
     }
+    if (auto stall = judge_oldest_write(gauged_time(answer, "keyledger_oldest_write_seconds")))
+        findings.push_back(std::move(*stall));
     const auto free =
         static_cast<std::uint64_t>(gauge_of(answer.body, "keyledger_disk_free_bytes").value_or(0));
     if (gauge_of(answer.body, "keyledger_disk_level").value_or(0) > 0) {

@@ -1,6 +1,7 @@
 #include "tools/keyledger/doctor/doctor_cluster.hpp"
 
 #include "http/text/json_build.hpp"
+#include "replication/disk/disk_level.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/commands/cluster_view.hpp"
 #include "tools/keyledger/commands/link_advice.hpp"
@@ -28,6 +29,9 @@ constexpr std::string_view how_to_recover =
     "`keyledger recover --data DIR --force-new-cluster` on the one with the most events";
 constexpr std::string_view how_to_free_space =
     "free some space there, or enlarge the disk; the node notices it by itself";
+constexpr std::string_view how_to_end_stall =
+    "check the disk or its volume, and the kernel's log; the node goes on by itself when the write "
+    "ends. A restart forgets the changes that wait";
 
 struct Cause {
     std::string_view reason;  // as /readyz has it
@@ -35,7 +39,7 @@ struct Cause {
 };
 
 // `no_majority` is said with numbers.
-constexpr std::array<Cause, 10> causes{{
+constexpr std::array<Cause, 11> causes{{
     {"starting", "it is starting", "wait; its log shows the progress"},
     {"stopping", "it is shutting down", "start it again"},
     {"quarantined", "it is in quarantine: its ledger does not match the signed checkpoint",
@@ -43,6 +47,7 @@ constexpr std::array<Cause, 10> causes{{
     {"not_a_member", "it was removed from its cluster",
      "stop it and use another node; it can only rejoin as a new node, with an empty data directory "
      "and `serve --join`"},
+    {"disk_stalled", "its disk has stalled", how_to_end_stall},
     {"clock_off",
      "its clock is wrong, or those of most voters are: it answers no checks, and can't lead",
      "compare them with a clock that you trust, and correct the wrong ones (`chronyc makestep`); "
@@ -137,7 +142,7 @@ std::optional<Finding> judge_node_disk(const JsonValue& node) {
     return Finding{Health::fail, "cluster",
                    "the disk of node " + text_at(node, "id") + (api.empty() ? "" : " at " + api) +
                        " is " + problem,
-                   std::string(how_to_free_space)};
+                   std::string(is_disk_stalled(node) ? how_to_end_stall : how_to_free_space)};
 }
 
 // As a node sees it that hears of no leader, and answers for itself.
@@ -156,6 +161,9 @@ std::vector<Finding> judge_leaderless(const JsonValue& cluster) {
                   "start the nodes that are down: a majority of the voters must be running. If "
                   "they are running at new addresses, set these with `serve --peer-at`; only if "
                   "they are permanently lost, use `keyledger recover`"};
+    if (reached == voters)
+        whole.advice =
+            "all voters are running: wait a few seconds, then check their disks and clocks";
     // A recovery here would make a third ledger, and more nodes would bring the old one back.
     const bool is_second_ledger = sees_other_ledger(cluster);
     if (is_second_ledger) whole.advice = "don't recover it: " + how_to_end_second_ledger();
@@ -168,6 +176,8 @@ std::vector<Finding> judge_leaderless(const JsonValue& cluster) {
     }
     std::vector<Finding> findings{std::move(whole)};
     for (const JsonValue& node : nodes) {
+        if (auto disk = is_reached(node) ? judge_node_disk(node) : std::nullopt)
+            findings.push_back(std::move(*disk));
         if (text_at(node, "id") == self || is_reached(node)) continue;
         const std::string api = text_at(node, "api"), problem = text_at(node, "linkProblem");
         std::string advice = advice_for_link(cluster, node);
@@ -209,6 +219,13 @@ std::optional<Finding> look_for_other_ledger(std::string_view metrics) {
                    "node " + label("node") + (peer.empty() ? "" : " at " + peer) +
                        " connects to this one, but runs another ledger",
                    how_to_end_second_ledger()};
+}
+
+std::optional<Finding> judge_oldest_write(milliseconds age) {
+    if (age < disk_stalled_after) return {};
+    return Finding{Health::fail, "disk, server",
+                   "a write has been unfinished for " + length_text(age),
+                   std::string(how_to_end_stall)};
 }
 
 std::vector<Finding> look_for_lost_witnesses(std::string_view metrics) {
@@ -294,6 +311,8 @@ std::vector<Finding> judge_cluster(const JsonValue& cluster, const ClockEvidence
         const JsonValue* const live = node.find("live");
         if (auto clock = judge_node_clock(cluster, node, clocks)) {
             findings.push_back(std::move(*clock));
+        } else if (is_disk_stalled(node) && text_at(node, "linkProblem").empty()) {
+            continue;  // it runs, and its disk is why it is silent or behind
         } else if (live && !live->truth) {
             findings.push_back(judge_silence(cluster, node));
         } else if (has_lag(node)) {

@@ -15,6 +15,8 @@ namespace keyledger { inline namespace tools {
 
 // The answer of GET /readyz?verbose.
 Finding judge_readiness(const HttpAnswer& answer);
+// The gauge keyledger_oldest_write_seconds. Nothing unless the disk has stalled.
+std::optional<Finding> judge_oldest_write(std::chrono::milliseconds age);
 
 // It says there that its clock is off.
 bool has_clock_off(const HttpAnswer& answer);

@@ -182,21 +182,34 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
     application_.set_portal_url(settings.portal_url);
     // The copy's disk is examined only once, because an HTTP thread must not wait for it.
     application_.set_metrics([this, copies = can_copy_checkpoints(settings)] {
-        return metrics_page({tables_, checker_, old_hashes_.pool.hashes_computed(),
+        return metrics_page({tables_,
+                             checker_,
+                             old_hashes_.pool.hashes_computed(),
                              sequencer_.counts(),
                              server_->counts(),
-                             signer_.published()->head.size, member_ == nullptr, member_.get(),
+                             signer_.published()->head.size,
+                             member_ == nullptr,
+                             member_.get(),
                              member_ ? &member_->commit_log().sync_times() : nullptr,
                              certificates(),
                              witnesses_ ? witnesses_->states() : std::vector<WitnessState>(),
-                             disk_.space(), disk_.full_in(), oldest_details(),
-                             webhook_statuses(), newest_backup_.time(), newest_backup_.interval(),
-                             application_.reserved_body_bytes(), &application_.sso().counts(),
-                             application_.erasing_light_edges(), books_.overdue(checker_.now()),
-                             books_.is_damaged(), copies, has_signing_key_inside(settings_),
-                             settings_.dev});
+                             this->disk(),
+                             disk_.full_in(),
+                             oldest_details(),
+                             webhook_statuses(),
+                             newest_backup_.time(),
+                             newest_backup_.interval(),
+                             application_.reserved_body_bytes(),
+                             &application_.sso().counts(),
+                             application_.erasing_light_edges(),
+                             books_.overdue(checker_.now()),
+                             books_.is_damaged(),
+                             copies,
+                             has_signing_key_inside(settings_),
+                             settings_.dev,
+                             sequencer_.check_budget().waiting()});
     });
-    application_.set_disk([this] { return disk_.space(); });
+    application_.set_disk([this] { return this->disk(); });
 }
 
 // The watch calls the ledger's log, which is gone soon.
@@ -336,7 +349,7 @@ MemberHooks RunningNode::member_hooks() {
                 },
             .left_behind =
                 [this](std::uint32_t format) { end_left_behind(format, settings_, logger_); },
-            .disk = [this] { return disk_.space(); },
+            .disk = [this] { return disk(); },
             .report = [this] { return report(); }};
 }
 
@@ -494,8 +507,14 @@ void RunningNode::report_summary_mismatches() {
         mismatches);
 }
 
+DiskSpace RunningNode::disk() const {
+    DiskSpace disk = disk_.space();
+    if (member_) disk.oldest_write = member_->commit_log().oldest_write();
+    return disk;
+}
+
 NodeReport RunningNode::report() const {
-    NodeReport report{.disk = disk_.space(),
+    NodeReport report{.disk = disk(),
                       .version = program_version(),
                       .newest_backup = newest_backup_.time(),
                       .backup_interval = newest_backup_.interval(),

@@ -84,6 +84,7 @@ private:
     void end_notices();
     WebhookStatuses webhook_statuses() const;
     MemberHooks member_hooks();
+    DiskSpace disk() const;
     NodeReport report() const;
     // When the oldest event was whose details may still be here.
     std::optional<Timestamp> oldest_details() const;

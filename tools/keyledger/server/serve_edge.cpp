@@ -347,7 +347,8 @@ std::string RunningEdge::metrics(const LightEdge& edge) const {
                               .certificates = certificates(),
                               .reserved_body_bytes = bodies_.used(),
                               .stale_time_left = edge.stale_time_left(),
-                              .can_start_from_disk = can_start_from_disk_});
+                              .can_start_from_disk = can_start_from_disk_,
+                              .waiting_checks = edge.waiting_checks()});
 }
 
 Result<void, std::string> prepare_edge_directory(const std::string& data) {
@@ -369,6 +370,7 @@ Result<void, Failure> run_edge(const Settings& settings, spdlog::logger& logger)
     for (const std::string& text : settings.upstream.urls)
         edge.urls.push_back(parse_api_url(text).value());
     edge.recorded = recorded_settings(settings);
+    edge.queue_max = settings.limits.queue_max;
     auto peppers = read_pepper_file(settings);
     if (!peppers) return Failure{peppers.error(), ExitCode::configuration};
     edge.peppers = std::move(*peppers);

@@ -48,6 +48,7 @@ SequencerSettings sequencer_settings(const Settings& settings, std::uint64_t nod
     sequencer.flush_interval = settings.usage.flush_interval;
     sequencer.snapshot_every_events = settings.snapshot.every_events;
     sequencer.snapshots_kept = settings.snapshot.keep;
+    sequencer.has_snapshot_thread = true;
     sequencer.node = node;
     sequencer.history_threads = 2;
     constexpr int flushes_per_election_timeout = 10;

@@ -152,12 +152,14 @@ const SettingRow settings[] = {
      "https://w.example' (docs/administer/audits.md); the same on all nodes",
      [](Settings& s) -> Field {
          return TextsField{s.witness.witnesses, "VKEY URL", witness_problem};
-     }, recorded},
+     },
+     recorded},
     {"witness_quorum", serve, anywhere, "N",
      "Number of outside witnesses that must sign a checkpoint before receipts use it",
      [](Settings& s) -> Field {
          return CountField{s.witness.quorum, 0, witnesses_max};
-     }, recorded},
+     },
+     recorded},
     {"witness_interval", serve, anywhere, "DURATION",
      "How often outside witnesses get the newest checkpoint",
      [](Settings& s) { return duration(s.witness.interval, 100ms, 1min); }, recorded},
@@ -214,7 +216,8 @@ const SettingRow settings[] = {
      "their session was requested",
      [](Settings& s) -> Field {
          return TextField{s.portal_url, "a URL", url_problem};
-     }, recorded},
+     },
+     recorded},
     {"threads", serve, anywhere, "N", "Threads that serve requests; 0 means one per CPU core",
      [](Settings& s) -> Field {
          return CountField{s.threads, 0, 256};
@@ -232,7 +235,8 @@ const SettingRow settings[] = {
      "Run as a cluster node, and listen here for the other nodes",
      [](Settings& s) -> Field {
          return TextField{s.cluster.peer_listen, "HOST:PORT", peer_problem};
-     }, recorded},
+     },
+     recorded},
     {"peer_address", serve, anywhere, "HOST:PORT",
      "Address at which other nodes reach this one, if peer_listen is 0.0.0.0 or behind NAT",
      [](Settings& s) -> Field {
@@ -282,14 +286,16 @@ const SettingRow settings[] = {
      "Run as a light edge of the voters with these API URLs (docs/operate/edges.md)",
      [](Settings& s) -> Field {
          return TextsField{s.upstream.urls, "a URL", upstream_url_problem};
-     }, recorded},
+     },
+     recorded},
     {"upstream_token_file", serve, anywhere, "FILE", "File with the token of the edge's group",
      [](Settings& s) { return path(s.upstream.token_file); }},
     {"upstream_key", serve, anywhere, "VKEY",
      "The ledger's verifier key, with which a light edge verifies all that it receives",
      [](Settings& s) -> Field {
          return TextField{s.upstream.key, "a verifier key", upstream_key_problem, true};
-     }, recorded},
+     },
+     recorded},
     {"upstream_ca", serve, anywhere, "FILE",
      "Certificate authorities (PEM) of the voters' API, if the system doesn't trust them",
      [](Settings& s) { return path(s.upstream.ca); }, recorded},
@@ -355,7 +361,7 @@ const SettingRow settings[] = {
      "Close a connection after this time without a request",
      [](Settings& s) { return duration(s.limits.idle_timeout, 1s, 1h); }},
     {"limits.queue_max", serve, anywhere, "N",
-     "Maximum number of changes waiting to be written; further ones get 503",
+     "Maximum number of changes, and of checks, waiting to be written; further ones get 503",
      [](Settings& s) -> Field {
          return CountField{s.limits.queue_max, 1, 10'000'000};
      }},
@@ -389,19 +395,22 @@ const SettingRow settings[] = {
      "Call webhooks and identity providers through this HTTP proxy, with CONNECT",
      [](Settings& s) -> Field {
          return TextField{s.notices.proxy, "http://HOST:PORT", proxy_url_problem};
-     }, recorded},
+     },
+     recorded},
     {"notices.proxy_credentials", serve, anywhere, "FILE", "File with USER:PASSWORD for the proxy",
      [](Settings& s) { return path(s.notices.proxy_credentials); }, presence_recorded},
     {"notices.no_proxy", serve, anywhere, "HOST",
      "Domains, addresses and networks that are called without the proxy",
      [](Settings& s) -> Field {
          return TextsField{s.notices.no_proxy, "a domain or a network", proxy_exception_problem};
-     }, recorded},
+     },
+     recorded},
     {"notices.proxy_by_name", serve, anywhere, "DOMAIN",
      "Trusted domains that the proxy resolves itself; for others it is given a checked address",
      [](Settings& s) -> Field {
          return TextsField{s.notices.proxy_by_name, "a domain", proxy_domain_problem};
-     }, recorded},
+     },
+     recorded},
     {"identity.client_secret_file", serve, anywhere, "FILE",
      "File with the client secret for single sign-on (docs/administer/identity.md); "
      "read at each sign-in. Without it, keyledger is a public client",
