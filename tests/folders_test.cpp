@@ -48,7 +48,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"replication/disk", {}},
     {"replication/commit", {"async", "net", "disk"}},
     {"replication/raft/engine", {}},
-    {"replication/raft", {"async", "net", "commit", "raft/engine"}},
+    {"replication/raft", {"async", "net", "disk", "commit", "raft/engine"}},
     {"replication/leases", {"raft"}},
     {"replication/edges", {"leases"}},
     {"replication/cluster", {"async", "net", "disk", "commit", "raft", "leases"}},
