@@ -223,8 +223,9 @@ ExitCode revoke_each(Api& api, const std::vector<GivenId>& ids) {
         if (const auto failed = results.take_key(part_of(api, part, target, body.text()))) {
             const bool is_known = *failed != ExitCode::unavailable;
             worst = api.fail(
-                id + (is_known ? " was not revoked"
-                               : " may or may not be revoked; check it with `keyledger keys get`"),
+                id + (is_known
+                          ? " was not revoked"
+                          : " may or may not be revoked; repeat the command until it succeeds"),
                 *failed);
         }
     }

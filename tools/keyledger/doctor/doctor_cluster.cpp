@@ -31,7 +31,7 @@ constexpr std::string_view how_to_free_space =
     "free some space there, or enlarge the disk; the node notices it by itself";
 constexpr std::string_view how_to_end_stall =
     "check the disk or its volume, and the kernel's log; the node goes on by itself when the write "
-    "ends. A restart forgets the changes that wait";
+    "ends. Then repeat the changes that got no answer";
 
 struct Cause {
     std::string_view reason;  // as /readyz has it
