@@ -100,6 +100,8 @@ void Cluster::crash(NodeId id) {
     // What was being written may have come through, and then all before it has.
     if (node.writing && draw(time_.random(), 0, 1) == 1) {
         (void)node.disk->change(node.writing->write.changes, Durability::synced);
+        if (const auto& committed = node.writing->ready.committed)
+            invariants_.applied(id, committed->entry, node.state);
         kept = 0;
     }
     node.disk->crash(kept);

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <deque>
+#include <set>
+#include <string>
 
 namespace keyledger {
 
@@ -93,10 +95,13 @@ TEST_CASE("figure 8: a leader commits older entries only with one of its own ter
                match(cluster, one, two) + match(cluster, one, three) + match(cluster, one, four) >=
                    4;
     };
-    // What is behind entry 2 does not reach anybody.
+    // Its entry 3 is only in the first probe, which the nodes that lack entry 2 refuse.
+    std::set<NodeId> probed;
     cluster.set_watch([&](NodeId from, const RaftMessage& message) {
-        if (from != one || !leads(one)) return true;
-        return match(cluster, one, message.to) < 2;
+        const bool is_append = message.bytes.starts_with("\x08\x03");  // MsgApp
+        if (from != one || !leads(one) || !is_append) return true;
+        return probed.insert(message.to).second ||
+               message.bytes.find("entry 2") != std::string::npos;
     });
     REQUIRE(cluster.run_until([&] { return leads(one) || leads(two); }, soon));
     if (!leads(one)) REQUIRE(cluster.transfer(two, one) == RaftAnswer::done);

@@ -58,11 +58,12 @@ TEST_CASE("the same seed gives the same life") {
 TEST_CASE("a simulation notices what is broken on purpose") {
     // About one life in a hundred shows a forgotten vote, so the search starts at one that does.
     const auto [mutation, first] = GENERATE(table<Mutation, std::uint64_t>(
-        {{Mutation::no_wait_for_the_disk, 1}, {Mutation::hard_state_not_kept, 134}}));
+        {{Mutation::no_wait_for_the_disk, 1}, {Mutation::hard_state_not_kept, 198}}));
     constexpr std::uint64_t lives_at_most = 500;
     std::string violation;
     std::uint64_t seed = first;
     for (; seed < first + lives_at_most && violation.empty(); ++seed) {
+        INFO("KEYLEDGER_TEST_SEED=" << seed);
         LifeSettings settings = settings_of(seed);
         settings.cluster.mutation = mutation;
         settings.cluster.count_copies = false;  // the loss itself has to show

@@ -59,7 +59,12 @@ TEST_CASE("slow syncs at all voters hold up no read, and cost no election") {
     cluster.clients.start();
     cluster.expect_prompt_reads();
     CHECK(cluster.replica(cluster.first).engine().status().term == term);
-    CHECK(cluster.run_until([&] { return cluster.clients.answered() > 0; }, 5 * delay));
+    // The clients give up after two seconds, so they can't show that changes still succeed.
+    bool is_made = false;
+    cluster.submit(cluster.first, asked(new_key(1000)), [&](const Submitted& submitted) {
+        is_made = std::holds_alternative<Receipt>(submitted);
+    });
+    CHECK(cluster.run_until([&] { return is_made; }, 5 * delay));
     CHECK(cluster.history().violation().empty());
 }
 
