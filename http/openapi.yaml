@@ -9041,7 +9041,9 @@ components:
     listQuotaUsedParam:
       name: quotaUsed
       in: query
-      description: Only those that have used at least this percentage of their own or their plan's quota. Not with `asOf`.
+      description: |
+        Only those that have used at least this percentage of their own or their plan's quota. Below 100, it goes by the
+        included units, and so finds customers in overage. 100 finds those who have nothing left. Not with `asOf`.
       schema:
         type: integer
         minimum: 1
@@ -10067,6 +10069,9 @@ components:
         overdraft:
           $ref: '#/components/schemas/Overdraft'
           x-omitempty: true
+        overage:
+          $ref: '#/components/schemas/Overage'
+          x-omitempty: true
         lease:
           type: [boolean, 'null']
           description: |
@@ -10103,7 +10108,8 @@ components:
           type: integer
           format: int64
           description: |
-            The units that are left of the limit, plus credits. It is negative if a charge took more than that.
+            The units that are left of the limit, plus credits. It stays at 0 during overage, and is negative if a
+            charge took more than all of these.
         resetsAt:
           $ref: '#/components/schemas/TimeOrNull'
           description: When the current window ends and the quota refills. Null if it never resets.
@@ -10115,6 +10121,14 @@ components:
           type: integer
           format: int64
           description: How many units each node may allow before it reports them. Omitted if 0.
+        overage:
+          description: The overage in force, which the customer's cap on `cost` may lower. Omitted if the quota has none.
+          $ref: '#/components/schemas/Overage'
+          x-omitempty: true
+        overageUsed:
+          type: integer
+          format: int64
+          description: The units beyond the limit and the credits in the current window. Present with `overage`.
         lease:
           type: boolean
           description: True if nodes reserve units of the quota in advance. Omitted otherwise.
@@ -10153,8 +10167,9 @@ components:
       type: [integer, string, 'null']
       description: |
         How many units checks may use in each window after the limit and the credits are spent, or `unlimited`.
-        Statements show these units separately, so that you can bill them. Of a meter's quotas, only the one with the
-        longest window can have it. Default: 0.
+        Statements show these units separately, so that you can bill them. Only plans and customers can have it, and
+        of a meter's quotas only the one with the longest window. In a `quota`, it needs ledger format 7, and its first
+        use moves the ledger there; so does a customer's own 0, which replaces their plan's overage. Default: 0.
       minimum: 0
       maximum: 1000000000000000
       pattern: ^unlimited$
@@ -10163,7 +10178,7 @@ components:
       type: [object, 'null']
       description: |
         The customer's own cap on overage, for each meter. The overage in force is the lower of this cap and the
-        quota's `overage`.
+        quota's `overage`. The cap on `cost` applies to `quota`.
       maxProperties: 128
       propertyNames:
         pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
@@ -10691,7 +10706,7 @@ components:
           type: [boolean, 'null']
           description: |
             Whether customers see their statements. By default they do if the workspace has `meters`, or they have
-            named limits. Needs ledger format 6.
+            named limits or overage. Needs ledger format 6.
         brand:
           description: The look of the page. Needs ledger format 4.
           oneOf:
@@ -11230,6 +11245,9 @@ components:
         overdraft:
           $ref: '#/components/schemas/Overdraft'
           x-omitempty: true
+        overage:
+          $ref: '#/components/schemas/Overage'
+          x-omitempty: true
         lease:
           type: [boolean, 'null']
           description: |
@@ -11624,6 +11642,9 @@ components:
           x-omitempty: true
         overdraft:
           $ref: '#/components/schemas/Overdraft'
+          x-omitempty: true
+        overage:
+          $ref: '#/components/schemas/Overage'
           x-omitempty: true
         lease:
           type: [boolean, 'null']
@@ -13242,7 +13263,7 @@ components:
               overageCap:
                 type: integer
                 minimum: 0
-                description: The customer's own cap on the overage, if `limitName` would allow the check without it.
+                description: The customer's own cap on the overage, if the quota would allow the check without it.
               account:
                 description: The key's account, if `event` or `rateLimit` is the account's.
                 $ref: '#/components/schemas/KeyId'
@@ -13594,6 +13615,9 @@ components:
           oneOf:
             - $ref: '#/components/schemas/Metadata'
             - type: 'null'
+        quota:
+          description: Only from `/v1/me`, and only if it has overage. The customer's quota, and what is left of it.
+          $ref: '#/components/schemas/QuotaState'
     VerifyDenied:
       type: object
       description: The result of a check that was denied.
@@ -13914,7 +13938,7 @@ components:
           type: integer
           description: The format to move the ledger to.
           minimum: 5
-          maximum: 6
+          maximum: 7
         reason:
           $ref: '#/components/schemas/Reason'
         force:
@@ -13958,14 +13982,18 @@ components:
           description: The units that are used.
         total:
           type: integer
-          description: The limit and the credits.
+          description: The limit, the credits and the overage. Unlimited overage counts as more than 10^15.
+        included:
+          type: integer
+          description: |
+            The limit and the credits, if there are any and the quota has overage. Filters, sorting and `state` then go
+            by this number. The customer is in overage if `used` is higher.
         percent:
           type: integer
           description: The share of `total` that is used, rounded down. It is 100 if nothing is left.
         limitName:
           type: string
-          description: |
-            The name of the customer's fullest quota, if that is a named one. `total` then includes its overage.
+          description: The name of the customer's fullest quota, if that is a named one.
     KeyHealth:
       type: object
       description: |
@@ -14071,7 +14099,8 @@ components:
         quotaNear:
           type: integer
           description: |
-            How many are active and have used at least 80% of their quota, as with `status=active&quotaUsed=80`.
+            How many are active and have used at least 80% of their quota or are in overage, as with
+            `status=active&quotaUsed=80`.
         quotaUsedUp:
           type: integer
           description: How many are active and have used all of their quota, as with `status=active&quotaUsed=100`.
@@ -16319,7 +16348,7 @@ components:
               type: integer
               format: int64
               description: |
-                The overage in force. Only the third notice of a named quota has it, which says that the overage is
+                The overage in force. Only the third notice of a quota has it, which says that the overage is
                 used up too.
             limit:
               type: integer

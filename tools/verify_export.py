@@ -443,8 +443,8 @@ KeyRef 2
 EventSeq 1
 Moment 1
 RateLimit 2
-QuotaLimit 6 -
-QuotaOverride 7 -
+QuotaLimit 7 -
+QuotaOverride 8 -
 NamedLimit 5 - - - -
 MeterAmount 1 -
 AddressRange 3

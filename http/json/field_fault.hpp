@@ -88,6 +88,7 @@ enum class FieldProblem : std::uint8_t {
     not_a_meter_name,
     built_in_meter,
     not_an_overage,
+    overage_needs_customer,
     not_a_webhook_url,
     webhook_needs_https,
     webhook_port_refused,
@@ -114,7 +115,7 @@ enum class FieldProblem : std::uint8_t {
     misplaced_wildcard,
     not_a_code_or_status,
     not_url_safe,  // {how many characters}
-    not_one_of,  // {what is allowed}
+    not_one_of,    // {what is allowed}
     // Query parameters and headers.
     not_a_cursor,
     empty_period,

@@ -59,6 +59,13 @@ void read_quota_anchor(const JsonField& field, QuotaLimit& quota) {
         field.refuse(FieldProblem::not_an_anchor);
 }
 
+std::uint64_t read_overage(const JsonField& field) {
+    if (!field) return 0;
+    if (field.is(JsonKind::number)) return field.whole_number(0, quota_limit_max).value_or(0);
+    if (field->text != "unlimited") field.refuse(FieldProblem::not_an_overage);
+    return unlimited_overage;
+}
+
 namespace {
 
 void read_own_window(const JsonField& field, QuotaOverride& own) {
@@ -96,6 +103,8 @@ void read_override_members(Members& members, QuotaOverride& own) {
         quota.anchor = 0;
         read_quota_anchor(anchor.unless_null(), quota);
     }
+    if (const JsonField overage = part("overage", QuotaPart::overage))
+        quota.overage = read_overage(overage.unless_null());
     if (const JsonField lease = part("lease", QuotaPart::lease))
         quota.lease = lease.unless_null().boolean();
     const JsonField overdraft = part("overdraft", QuotaPart::overdraft);
@@ -160,8 +169,8 @@ std::optional<RateLimit> read_rate_limit(const JsonField& field) {
     });
 }
 
-std::optional<QuotaLimit> read_quota(const JsonField& field) {
-    return read_object<QuotaLimit>(field, [](Members& members, QuotaLimit& quota) {
+std::optional<QuotaLimit> read_quota(const JsonField& field, QuotaOf whose) {
+    return read_object<QuotaLimit>(field, [whose](Members& members, QuotaLimit& quota) {
         const JsonField limit = members.required("limit"), window = members.optional("window");
         const JsonField zone = members.optional("timeZone"), anchor = members.optional("anchor");
         quota.lease = members.optional("lease").boolean();
@@ -171,6 +180,10 @@ std::optional<QuotaLimit> read_quota(const JsonField& field) {
         quota.overdraft = overdraft.whole_number(0, overdraft_max).value_or(0);
         if (quota.lease && quota.overdraft != 0)
             overdraft.refuse(FieldProblem::overdraft_with_lease);
+        const JsonField overage = members.optional("overage");
+        quota.overage = read_overage(overage);
+        if (quota.overage != 0 && whose != QuotaOf::plan)
+            overage.refuse(FieldProblem::overage_needs_customer);
         if (window && !read_quota_window(window, quota)) return;
         read_time_zone(zone, quota);
         read_quota_anchor(anchor, quota);

@@ -25,7 +25,10 @@ std::optional<RateLimit> read_rate_limit(const JsonField& field);
 bool read_quota_window(const JsonField& field, QuotaLimit& quota);
 void read_time_zone(const JsonField& field, QuotaLimit& quota);
 void read_quota_anchor(const JsonField& field, QuotaLimit& quota);
-std::optional<QuotaLimit> read_quota(const JsonField& field);
+std::uint64_t read_overage(const JsonField& field);
+// Only a plan's can have overage. A customer's own quota is an override.
+enum class QuotaOf : std::uint8_t { key, plan };
+std::optional<QuotaLimit> read_quota(const JsonField& field, QuotaOf whose = QuotaOf::key);
 // Merges the field's members into `current`. A null returns a member to the plan's value, except
 // for `window`, where it means a quota that never refills, as in any other quota.
 std::optional<QuotaOverride> read_quota_override(const JsonField& field,

@@ -30,13 +30,6 @@ void refuse_built_in_meters(const JsonField& field) {
         if (const JsonField entry = field.member(name)) entry.refuse(FieldProblem::built_in_meter);
 }
 
-std::uint64_t read_overage(const JsonField& field) {
-    if (!field) return 0;
-    if (field.is(JsonKind::number)) return field.whole_number(0, quota_limit_max).value_or(0);
-    if (field->text != "unlimited") field.refuse(FieldProblem::not_an_overage);
-    return unlimited_overage;
-}
-
 void read_limit_parts(Members& members, OwnLimit& own) {
     const auto part = [&](std::string_view name, LimitPart which) {
         const JsonField field = members.optional(name);

@@ -238,6 +238,9 @@ constexpr auto field_problem_rows = std::to_array<FieldProblemRow>({
     {FieldProblem::not_an_overage,
      {"Must be a whole number, or the text unlimited.",
       "Debe ser un número entero o el texto unlimited."}},
+    {FieldProblem::overage_needs_customer,
+     {"Only a customer's quota can have overage. Set it on the customer or on their plan.",
+      "Solo la cuota de un cliente puede tener overage. Indíquelo en el cliente o en su plan."}},
     {FieldProblem::not_a_webhook_url,
      {"Must be a URL such as https://example.com/hooks, in ASCII, without spaces, a user name or a "
       "fragment.",

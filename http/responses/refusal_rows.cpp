@@ -301,16 +301,16 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
      {"The cap can't be above the overage that is allowed: {0}",
       "El tope no puede superar el excedente permitido: {0}"}},
     {Refusal::plan_for_customers, "plan_for_customers", ApiError::invalid_request,
-     {"The plan {0} has named limits, so only a customer can have it. Make the owner a customer"
-      " on that plan.",
-      "El plan {0} tiene límites con nombre, así que solo puede tenerlo un cliente. Convierta "
-      "al titular en cliente de ese plan."}},
+     {"The plan {0} has named limits or overage, so only a customer can have it. Make the owner"
+      " a customer on that plan.",
+      "El plan {0} tiene límites con nombre u overage, así que solo puede tenerlo un cliente. "
+      "Convierta al titular en cliente de ese plan."}},
     {Refusal::plan_has_keys, "plan_has_keys", ApiError::conflict,
-     {"Only customers can have named limits, but others are on this plan (keys: {0}, accounts: "
-      "{1}). Adopt their owners or move them to another plan first.",
-      "Solo los clientes pueden tener límites con nombre, pero este plan tiene otros usuarios "
-      "(claves: {0}, cuentas: {1}). Antes hay que adoptar a sus titulares o pasarlos a otro "
-      "plan."}},
+     {"Only customers can have named limits or overage, but others are on this plan (keys: {0}, "
+      "accounts: {1}). Adopt their owners or move them to another plan first.",
+      "Solo los clientes pueden tener límites con nombre u overage, pero este plan tiene otros "
+      "usuarios (claves: {0}, cuentas: {1}). Antes hay que adoptar a sus titulares o pasarlos a "
+      "otro plan."}},
     {Refusal::plan_escaped, "plan_escaped", ApiError::conflict,
      {"A new key would escape the scopes of this owner's plan. Make the owner a customer, or name a"
       " plan or account in the session.",

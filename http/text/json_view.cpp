@@ -64,6 +64,10 @@ std::string object_text(const JsonValue& value) {
         if (const JsonValue* const zone = value.find("timeZone")) text += " " + text_of(zone);
         if (const JsonValue* const units = value.find("overdraft"))
             text += ", overdraft " + units->text;
+        if (const JsonValue* const units = value.find("overage")) {
+            const JsonValue* const used = value.find("overageUsed");
+            text += ", overage " + (used ? used->text + " of " : "") + units->text;
+        }
         if (left) text += ", " + left->text + " left";
         // Negative credits are a debt.
         if (const JsonValue* const credits = value.find("credits")) {

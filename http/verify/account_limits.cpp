@@ -22,9 +22,12 @@ std::int64_t unleased_units(const KeyEntry& entry, const QuotaLimit& quota, cons
 
 // The window of `quota` is the check's, which may anticipate a change of plan.
 Payer payer_of_limit(const Check& check, const CheckedLimit& limit) {
-    return {&check.entry_of(limit), limit.quota, limit.named,
+    return {&check.entry_of(limit),
+            limit.quota,
+            limit.named,
             static_cast<std::int64_t>(limit.units),
-            limit.named ? Timestamp{} : check.end_of(limit)};
+            limit.named ? Timestamp{} : check.end_of(limit),
+            limit.overage()};
 }
 
 void subtract_overdrawn(const Overdrafts& overdrafts, const Check& check, CheckedLimit& limit) {

@@ -60,18 +60,23 @@ void append_rate(std::string& out, const Check& check, Limit which) {
 // A quota's JSON around its `remaining`. Customers share a few plans and billing days.
 struct QuotaText {
     QuotaLimit quota{};
+    std::uint64_t overage = 0;  // in force
     std::optional<Timestamp> resets_at{};
     std::string before{}, after{};
 
-    static const QuotaText& of(const QuotaLimit& quota, std::optional<Timestamp> resets_at) {
+    static const QuotaText& of(const QuotaLimit& quota, std::uint64_t overage,
+                               std::optional<Timestamp> resets_at) {
         thread_local std::array<QuotaText, 127> texts;
         QuotaText& text = texts[(quota.limit + quota.anchor) % texts.size()];
-        if (!text.before.empty() && text.resets_at == resets_at && text.quota == quota) return text;
+        if (!text.before.empty() && text.resets_at == resets_at && text.quota == quota &&
+            text.overage == overage)
+            return text;
         text.quota = quota;
+        text.overage = overage;
         text.resets_at = resets_at;
         text.before.clear();
         JsonWriter writer(text.before);
-        write_quota_state(writer, quota, {}, resets_at);
+        write_quota_state(writer, quota, overage, {}, resets_at);
         constexpr std::string_view member = R"("remaining":0)";
         const std::size_t end = text.before.rfind(member) + member.size();
         text.after.assign(text.before, end);
@@ -91,16 +96,16 @@ void append_quota(std::string& body, const Check& check, Limit which) {
     const Timestamp end = check.end_of(*shown);
     const auto resets_at = end == Timestamp::max() ? std::nullopt : std::optional(end);
     if (balance.credits == 0 && balance.remaining >= 0) {
-        const QuotaText& text = QuotaText::of(*quota, resets_at);
+        const QuotaText& text = QuotaText::of(*quota, shown->overage(), resets_at);
         return append_all(body, text.before, Digits(static_cast<std::uint64_t>(balance.remaining)),
                           text.after);
     }
     JsonWriter writer(body);
-    write_quota_state(writer, *quota, balance, resets_at);
+    write_quota_state(writer, *quota, shown->overage(), balance, resets_at);
 }
 
 // Adds the member to an open object, if the key has a customer. The metadata is the company's, so
-// the holder of a token doesn't get it.
+// the holder of a token doesn't get it. They do get a quota with overage, which costs them money.
 void append_checked_customer(std::string& body, const Check& check,
                              KeyReader reader = KeyReader::administrator) {
     if (!check.account || !check.account->state.is_customer()) return;
@@ -115,6 +120,9 @@ void append_checked_customer(std::string& body, const Check& check,
     const std::string_view metadata = customer.metadata;
     if (reader == KeyReader::administrator)
         append_all(body, R"(,"metadata":)", metadata.empty() ? "null" : metadata);
+    else if (const CheckedLimit* shared = check.shown(Limit::account_quota);
+             shared && shared->quota->overage > 0)
+        append_quota(body, check, Limit::account_quota);
     body += '}';
 }
 

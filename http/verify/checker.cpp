@@ -352,16 +352,18 @@ bool Checker::leader_knows_further_checks() const {
 bool Checker::pay_here(Check& check, std::size_t thread) const {
     if (check.asked.durable) return false;
     LocalPayment payment{uses_, purses_, shares_, thread};
-    std::size_t bounded = 0;
+    std::size_t due = 0;
     for (CheckedLimit& limit : check.limits) {
-        if (!limit.quota || limit.is_unlimited()) continue;
+        if (!limit.quota || (limit.named && limit.is_unlimited())) continue;
+        // Only an overdrawn row charges a `quota`, so no lease can pay beside an unlimited one.
+        const bool is_overdrawn = limit.quota->overdraft > 0 || limit.is_unlimited();
         // Even if the request has paid, only the leader knows what is left of an exact quota.
-        if (!limit.quota->lease && limit.quota->overdraft == 0) return false;
+        if (!limit.quota->lease && !is_overdrawn) return false;
         if (limit.is_paid) continue;
-        bounded += 1;
-        if (limit.quota->overdraft == 0) payment.leased = &limit;
+        due += 1;
+        if (!is_overdrawn) payment.leased = &limit;
     }
-    if (payment.leased && bounded > 1) return false;
+    if (payment.leased && due > 1) return false;
     if (check.freshness == Freshness::current && !(check.wait && check.wait->leader_has_failed))
         payment.watch = &tables_.balances();
     return payment.pay(check, counted_use(check, true));

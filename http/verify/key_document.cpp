@@ -143,13 +143,21 @@ void write_quota_state(JsonWriter& writer, const KeyState& key, const KeyUse& us
         writer.value(nullptr);
         return;
     }
-    write_quota_state(writer, *quota, quota_balance(*quota, use, now),
+    write_quota_state(writer, *quota, key.overage_in_force(), quota_balance(*quota, use, now),
                       quota_resets_at(*quota, use.quota_window, now));
 }
 
-void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, const QuotaBalance& balance,
-                       const std::optional<Timestamp>& resets_at) {
+void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, std::uint64_t overage,
+                       QuotaBalance balance, const std::optional<Timestamp>& resets_at) {
     write_quota_members(writer.begin_object(), quota);
+    if (quota.overage > 0) {
+        const QuotaStanding standing{.balance = balance.remaining};
+        write_overage(writer.key("overage"), overage);
+        writer.field("overageUsed", standing.overage_used());
+        balance.remaining = standing.remaining(overage);
+        // The credits may have been read before the check whose balance this is.
+        balance.credits = std::min(std::max<std::int64_t>(balance.credits, 0), balance.remaining);
+    }
     writer.field("remaining", balance.remaining).field("resetsAt", resets_at);
     if (balance.credits != 0) writer.field("credits", balance.credits);
     if (quota.lease) writer.field("lease", true);

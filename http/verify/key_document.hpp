@@ -39,7 +39,8 @@ void write_account_standing(JsonWriter& writer, const AccountStanding& standing,
 
 // {limit, window, remaining, resetsAt}, with timeZone, credits and lease where set; or null.
 void write_quota_state(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now);
-void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, const QuotaBalance& balance,
-                       const std::optional<Timestamp>& resets_at);
+// `overage` is the one in force. Only what `balance` owes beyond it is shown as a debt.
+void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, std::uint64_t overage,
+                       QuotaBalance balance, const std::optional<Timestamp>& resets_at);
 
 }}  // namespace keyledger::http

@@ -33,14 +33,12 @@ bool is_exceeded(const Check& check, const CheckedLimit& limit) {
 
 // Whether the client can be told of it, and may have to wait for it.
 bool is_binding(const Check& check, const CheckedLimit& limit) {
-    if (limit.named) return !limit.is_unlimited();
+    if (limit.is_unlimited()) return false;
     return limit.which != Limit::rate || &limit == check.shown(Limit::rate);
 }
 
 std::int64_t room_in_tables(const Check& check, const CheckedLimit& limit) {
-    const KeyUse& use = check.use_of(limit);
-    return limit.named ? standing_of(*limit.named, use, check.now).room(*limit.named)
-                       : quota_remaining(*limit.quota, use, check.now);
+    return limit.standing_in(check.use_of(limit), check.now).room(limit.overage());
 }
 
 std::int64_t room_after(const Check& check, const CheckedLimit& limit) {
@@ -50,7 +48,7 @@ std::int64_t room_after(const Check& check, const CheckedLimit& limit) {
 
 std::uint64_t size_with_overage(const AppliedLimit& limit) {
     if (limit.rate) return limit.rate->limit;
-    return limit.quota->limit + (limit.named ? limit.named->overage_in_force : 0);
+    return limit.quota->limit + limit.overage();
 }
 
 struct LimitState {
@@ -174,10 +172,9 @@ Timestamp quota_allows_at(const Check& check, const CheckedLimit& limit) {
     const QuotaLimit& quota = *limit.quota;
     const auto cost = static_cast<std::int64_t>(limit.units);
     if (room_after(check, limit) >= cost) return check.now;
-    const bool fits_next_window =
-        limit.named ? size_with_overage(limit) + limit.standing->credits >= limit.units
-                    : next_window_balance(quota, check.use_of(limit)).remaining >= cost;
-    if (!fits_next_window) return never_allowed;
+    const std::uint64_t credits =
+        limit.named ? limit.standing->credits : credits_of(check.use_of(limit));
+    if (size_with_overage(limit) + credits < limit.units) return never_allowed;
     // The window may have ended while the leader decided: nobody should wait out the next one.
     // At any other time, tables that have more than the leader said are only behind.
     if (room_in_tables(check, limit) >= cost &&

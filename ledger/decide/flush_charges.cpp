@@ -326,6 +326,7 @@ private:
                                ends_.after(quota, row.first) <= given_.now;
         const std::uint64_t limit = then ? then->limit : quota_limit_max;
         quota.limit = has_ended ? limit : std::max(limit, quota.limit);
+        if (then) quota.overage = std::max(then->overage, quota.overage);
         take(payer, quota, use, row);
     }
 
@@ -356,7 +357,8 @@ private:
             return row.cost - std::min(row.cost, covered);
         };
         row.beyond_limit = beyond(remaining - credits);
-        row.excess = beyond(remaining);
+        row.excess = beyond(QuotaStanding{.balance = remaining}.room(
+            capped_overage(quota.overage, payer.settings.overage_caps, cost_meter)));
         take_overdrawn_units(use, row.window, row.cost, row.beyond_limit);
         if (credits > 0) state_spent_credits(given_, payer, credits, use.credits, row);
     }

@@ -228,18 +228,20 @@ Result<void> require_valid_plan(const Circumstances& given, const WorkspaceDocum
     TRY(require_valid_plan(workspace, after, before.scopes.all()));
     const auto [keys, accounts, customers] = given.state.plan_users(workspace.slug, before.slug);
     if (accounts > 0) TRY(require_overage_of_customers(given, workspace.slug, before, after));
-    if (after.named_limits.empty()) return {};
+    if (!after.is_for_customers()) return {};
+    const bool has_overage = after.has_quota_overage();
+    const char* const pointer = has_overage ? "/quota/overage" : "/namedLimits";
     if (keys > 0 || accounts > customers) {
         return Rejection{Refusal::plan_has_keys,
-                         "/namedLimits",
+                         pointer,
                          {std::to_string(keys), std::to_string(accounts - customers)}};
     }
-    return require_format(given, meters_format, "/namedLimits");
+    return require_format(given, has_overage ? quota_overage_format : meters_format, pointer);
 }
 
 Result<void> require_plan_for_keys(const Plans& plans, const std::string& slug) {
     const Plan* plan = plans.find(slug);
-    if (!plan || !plan->named_limits) return {};
+    if (!plan || !plan->terms.is_for_customers()) return {};
     return Rejection{Refusal::plan_for_customers, "/plan", {slug}};
 }
 
@@ -270,13 +272,16 @@ Result<void> require_valid_own_terms(const Circumstances& given, const Workspace
     for (const MeterAmount& cap : after.overage_caps) {
         if (std::ranges::count(before.overage_caps, cap) > 0) continue;
         const std::string pointer = "/overageCaps/" + cap.meter;
-        const auto on_meter = limits_on(limits, cap.meter);
-        const auto quota = std::ranges::find_if(on_meter, &NamedLimit::is_main);
+        std::optional<std::uint64_t> most;
+        for (const NamedLimit& limit : limits_on(limits, cap.meter))
+            if (limit.is_main) most = limit.overage;
+        const auto quota = cap.meter == cost_meter ? quota_under(terms, after) : std::nullopt;
+        if (quota && quota->overage > 0) most = quota->overage;
         // A portal session must neither learn of other meters, nor move the ledger's format.
-        if (given.customer() && quota == on_meter.end())
+        if (given.customer() && !most)
             return Rejection{Refusal::unknown_meter, pointer, {cap.meter}};
-        if (given.customer() && cap.units > quota->overage)
-            return Rejection{Refusal::cap_too_high, pointer, {std::to_string(quota->overage)}};
+        if (given.customer() && cap.units > *most)
+            return Rejection{Refusal::cap_too_high, pointer, {std::to_string(*most)}};
         TRY(require_meter(workspace.document, cap.meter, pointer));
     }
     return {};

@@ -16,8 +16,7 @@ struct JudgedLimit : AppliedLimit {
     QuotaStanding standing{};
 
     bool lacks_room() const {
-        const std::int64_t room = named && quota ? standing.room(*named) : standing.balance;
-        return !is_paid && std::cmp_greater(units, room);
+        return !is_paid && std::cmp_greater(units, standing.room(overage()));
     }
 };
 

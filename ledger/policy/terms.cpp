@@ -23,6 +23,7 @@ void complete_own_quota(const Plans& plans, KeySettings& settings) {
     if (settings.quota_override && plan && plan->terms.quota) {
         settings.quota = plan->terms.quota;
         settings.quota->lease = false;
+        settings.quota->overage = 0;
         if (!settings.billing_anchor.empty()) settings.quota->anchor = 0;
         apply_override(settings.quota, *settings.quota_override);
     }

@@ -118,7 +118,7 @@ void evolve(KeyUse& use, const KeyState& before, const Event& event) {
         const std::uint64_t spent = use.quota_spent;
         if (is_over) reset_quota(use);
         // Overdrawn checks may still arrive for that window.
-        if (old_quota && old_quota->overdraft > 0) use.quota_spent = spent;
+        if (old_quota && old_quota->is_reported_late()) use.quota_spent = spent;
         // Nor must one that the window's own units can cover, as after the limit was raised.
         if (const std::int64_t debt = std::min<std::int64_t>(use.credits, 0); debt < 0) {
             const auto owed = static_cast<std::uint64_t>(-debt);
@@ -148,7 +148,7 @@ void evolve(KeyUse& use, const UseRow& row, const QuotaLimit* quota, std::uint64
     if (row.charged) return take_overdrawn_units(use, row.window, row.cost, row.beyond_limit);
     if (!quota) return;
     if (row.cost == 0) return refund_units(use, row.refunded - row.unrestored, row.recredited);
-    enter_window(use, window_number(*quota, row.last, row.window), quota->overdraft > 0);
+    enter_window(use, window_number(*quota, row.last, row.window), quota->is_reported_late());
     take_units(use, *quota, row.cost);
 }
 

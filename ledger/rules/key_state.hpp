@@ -70,7 +70,7 @@ struct KeyUse {
     // What this window has paid from credits or owes. It only bounds refunds, and may be too low,
     // because summaries before format 4 don't state it. The tables' digest leaves it out.
     std::uint64_t beyond_limit = 0;
-    EndedWindow ended{};  // only kept for quotas with an overdraft
+    EndedWindow ended{};     // only kept if QuotaLimit::is_reported_late()
     MeterBalances meters{};  // only of a customer
     friend bool operator==(const KeyUse&, const KeyUse&) = default;
 };
@@ -110,6 +110,10 @@ struct KeyState {
     // Its own limits, or else its plan's. Checks go by KeyTerms.
     const std::optional<QuotaLimit>& quota() const {
         return settings.quota ? settings.quota : plan.quota;
+    }
+    // What checks may use beyond quota(), within the customer's cap on `cost`.
+    std::uint64_t overage_in_force() const {
+        return quota() ? capped_overage(quota()->overage, settings.overage_caps, cost_meter) : 0;
     }
     const std::optional<RateLimit>& rate_limit() const {
         return settings.rate_limit ? settings.rate_limit : plan.rate_limit;

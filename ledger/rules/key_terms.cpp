@@ -34,7 +34,10 @@ inline void KeyTerms::add(Limit which, const RateLimit* rate, const QuotaLimit* 
                           bool is_burst) {
     if (!rate && (!quota || is_free)) return;
     const bool is_shared = which >= Limit::account_rate;
-    unnamed_.at(unnamed_count_++) = {rate, quota, nullptr, 0, which, is_shared, is_burst, false};
+    const std::uint64_t overage =
+        quota && quota->overage != 0 ? (is_shared ? account : key)->overage_in_force() : 0;
+    unnamed_.at(unnamed_count_++) = {rate,  quota,     nullptr,  0,    overage,
+                                     which, is_shared, is_burst, false};
 }
 
 [[gnu::noinline]] void KeyTerms::add_key_rate_limits(const WorkspaceDocument& workspace,
@@ -84,9 +87,9 @@ std::span<const AppliedLimit> KeyTerms::named_for(const Demand& demand) const {
         for (const NamedLimit& limit : limits) {
             const bool is_quota = limit.is_quota();
             if (is_quota ? is_free : is_exempt_from(limit, demand)) continue;
-            applied.push_back({is_quota ? nullptr : &limit.rate,
-                               is_quota ? &limit.allowance : nullptr, &limit, units, Limit::named,
-                               !limit.is_per_key, false, is_paid});
+            applied.push_back(
+                {is_quota ? nullptr : &limit.rate, is_quota ? &limit.allowance : nullptr, &limit,
+                 units, limit.overage_in_force, Limit::named, !limit.is_per_key, false, is_paid});
         }
     };
     if (demand.is_survey) {

@@ -31,6 +31,7 @@ struct AppliedLimit {
     const QuotaLimit* quota;
     const NamedLimit* named;  // null unless `which` is Limit::named
     std::uint64_t units;      // what the check counts toward it
+    std::uint64_t overage_in_force;  // of a quota
     Limit which;
     bool is_shared;  // counted for the account, and not for the key
     bool is_burst;   // a `keyRateLimit` that the key's rate limit would let a burst exceed
@@ -39,8 +40,12 @@ struct AppliedLimit {
     std::string_view name() const { return named ? named->name : to_text(which); }
     std::uint32_t weight() const { return static_cast<std::uint32_t>(units); }
     std::uint64_t counter() const { return named ? named->counter : is_burst ? burst_counter : 0; }
-    std::uint64_t overage() const { return named ? named->overage_in_force : 0; }
-    bool is_unlimited() const { return named && named->is_unlimited(); }
+    std::uint64_t overage() const { return overage_in_force; }
+    // Without the customer's cap.
+    std::uint64_t sellers_overage() const {
+        return !named ? quota->overage : named->is_main ? named->overage : 0;
+    }
+    bool is_unlimited() const { return overage_in_force == unlimited_overage; }
     QuotaStanding standing_in(const KeyUse& use, Timestamp now) const {
         return named ? standing_of(*named, use, now) : standing_of(*quota, use, now);
     }

@@ -10,10 +10,6 @@ std::int64_t QuotaStanding::remaining(std::uint64_t overage) const {
     return balance >= 0 ? balance : std::min<std::int64_t>(room(overage), 0);
 }
 
-std::uint64_t QuotaStanding::overage_used(const NamedLimit& limit) const {
-    return limit.is_main && balance < 0 ? static_cast<std::uint64_t>(-balance) : 0;
-}
-
 void QuotaStanding::take(std::uint64_t units) {
     used += units;
     balance -= static_cast<std::int64_t>(units);

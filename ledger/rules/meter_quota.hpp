@@ -32,17 +32,26 @@ struct QuotaStanding {
     std::int64_t remaining(const NamedLimit& limit) const {
         return remaining(limit.overage_in_force);
     }
-    std::uint64_t overage_used(const NamedLimit& limit) const;
+    std::uint64_t overage_used() const {
+        return balance < 0 ? static_cast<std::uint64_t>(-balance) : 0;
+    }
+    std::uint64_t overage_used(const NamedLimit& limit) const {
+        return limit.is_main ? overage_used() : 0;
+    }
     // Counts units that the ledger doesn't show yet.
     void take(std::uint64_t units);
     friend bool operator==(const QuotaStanding&, const QuotaStanding&) = default;
 };
 
 // Visits each quota of a key or account as a NamedLimit. Its `quota` comes first, as a temporary
-// without a name, meter, counter or overage.
+// without a name, meter or counter.
 void each_quota(const KeyState& key, auto&& visit) {
     if (const auto& quota = key.quota())
-        visit(NamedLimit{.kind = LimitKind::quota, .allowance = *quota, .is_main = true});
+        visit(NamedLimit{.kind = LimitKind::quota,
+                         .allowance = *quota,
+                         .overage = quota->overage,
+                         .is_main = true,
+                         .overage_in_force = key.overage_in_force()});
     for (const NamedLimit& limit : key.named_limits())
         if (limit.is_quota()) visit(limit);
 }

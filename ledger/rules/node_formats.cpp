@@ -26,6 +26,8 @@ void raise_need(FormatNeed& need, const StatedSettings& settings) {
         const std::string_view period = quota->anchor ? "quota/anchor" : "quota/window";
         raise_need(need, format_of_quota(*quota), quota->overdraft ? "quota/overdraft" : period);
     }
+    if (settings.quota_override && settings.quota_override->has(QuotaPart::overage))
+        raise_need(need, quota_overage_format, "quota/overage");
     if (std::ranges::any_of(settings.allowed_origins, is_app_origin_pattern))
         raise_need(need, app_origins_format, "allowedOrigins");
 }
@@ -195,6 +197,7 @@ std::uint32_t format_of(const ReviewClosed& closed) {
 }
 
 std::uint32_t format_of(const PlanSet& set) {
+    if (set.after.has_quota_overage()) return quota_overage_format;
     for (const PlanTerms* terms : {&set.before, &set.after})
         if (!terms->named_limits.empty() || terms->scopes) return meters_format;
     if (set.after.key_rate_limit || set.recounts_overrides) return customer_terms_format;

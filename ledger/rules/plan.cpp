@@ -53,14 +53,17 @@ void assign_quota(std::optional<QuotaLimit>& to, const std::optional<QuotaLimit>
         to = from;
         return;
     }
-    const auto& [limit, window, lease, unit, time_zone, anchor, overdraft] = *from;
-    std::tie(to->limit, to->window, to->lease, to->unit, to->anchor, to->overdraft) =
-        std::tie(limit, window, lease, unit, anchor, overdraft);
+    const auto& [limit, window, lease, unit, time_zone, anchor, overdraft, overage] = *from;
+    std::tie(to->limit, to->window, to->lease, to->unit, to->anchor, to->overdraft, to->overage) =
+        std::tie(limit, window, lease, unit, anchor, overdraft, overage);
 }
 
 void adapt_plan_quota(std::optional<QuotaLimit>& quota, const KeySettings& settings) {
     if (settings.quota_override) apply_override(quota, *settings.quota_override);
-    if (quota) apply_billing_anchor(*quota, settings.billing_anchor);
+    if (!quota) return;
+    apply_billing_anchor(*quota, settings.billing_anchor);
+    // Revoked keys and shared accounts don't keep a plan from getting overage.
+    if (!settings.customer_since) quota->overage = 0;
 }
 
 bool needs_recount(const std::optional<QuotaLimit>& before,

@@ -35,6 +35,9 @@ struct PlanTerms {
     std::optional<RateLimit> key_rate_limit{};         // for each key separately
     std::vector<NamedLimit> named_limits{};            // sorted by name
     std::optional<std::vector<std::string>> scopes{};  // the most that its keys can do
+    bool has_quota_overage() const { return quota && quota->overage != 0; }
+    // Keys and plain accounts have no statements, so nothing would bill these terms.
+    bool is_for_customers() const { return !named_limits.empty() || has_quota_overage(); }
     friend bool operator==(const PlanTerms&, const PlanTerms&) = default;
 };
 

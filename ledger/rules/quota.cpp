@@ -107,7 +107,7 @@ void carry_counts(KeyUse& use, const std::optional<QuotaLimit>& from,
     const bool is_over = !from || !to || is_window_over(*from, use.quota_window, time);
     if (!from || !to || !has_same_windows(*from, *to))
         use.ended = {};
-    else if (is_over && from->overdraft > 0)
+    else if (is_over && from->is_reported_late())
         keep_ended_window(use);
     if (is_over) reset_quota(use);
     use.quota_window = to ? window_number(*to, time, stated) : 0;

@@ -6,6 +6,10 @@
 //   refund     undoes that in reverse, and only within the window
 //   new window spent = 0, and a debt is dropped
 //
+// A customer's overage is counted like a debt. Only admission and responses tell the two apart, by
+// QuotaStanding (meter_quota.hpp). With a limit of 500 and an overage of 80, 530 units leave
+// credits of -30 here, which responses show as `remaining: 0, overageUsed: 30`.
+//
 // A window is identified by a number that only grows until the quota is changed: 0 if the quota
 // never resets, window_index() for a fixed length, and the end in milliseconds for a calendar
 // window. Events state that end, so counting needs no time zones.

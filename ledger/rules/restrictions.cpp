@@ -70,7 +70,12 @@ bool is_within(const std::optional<QuotaLimit>& asked, const std::optional<Quota
     if (!bound || !asked) return !bound;
     if (window_length(*bound) == endless_window && window_length(*asked) != endless_window)
         return false;
-    return limit_fits(asked->limit, window_length(*asked), bound->limit, window_length(*bound));
+    const auto fits = [&](std::uint64_t QuotaLimit::*units) {
+        return limit_fits((*asked).*units, window_length(*asked), (*bound).*units,
+                          window_length(*bound));
+    };
+    return fits(&QuotaLimit::limit) &&
+           (bound->overage == unlimited_overage || fits(&QuotaLimit::overage));
 }
 
 double allowance(const std::vector<AddressRange>& ranges) {

@@ -553,6 +553,7 @@ struct QuotaLimit {
   timeZone @4 :Text;
   anchor @5 :UInt64;  # since format 4: Anchor, ledger/values/limits.hpp
   overdraft @6 :UInt64;  # since format 5: never together with `lease`
+  overage @7 :UInt64;    # since format 7: 10^15 + 1 if it is unlimited
 }
 
 # Since format 5. The fields are those of QuotaLimit, but each can stand alone.
@@ -565,6 +566,7 @@ struct QuotaOverride {
   timeZone @5 :Text;
   anchor @6 :UInt64;
   overdraft @7 :UInt64;
+  overage @8 :UInt64;  # since format 7, like its bit in `parts`
 }
 
 # Since format 6. Its size and windows are stated as in QuotaOverride.

@@ -172,20 +172,22 @@ bool map(auto io, schema::RateLimit field, Of<RateLimit> auto& rate) {
 }
 
 bool map(auto io, schema::QuotaLimit field, Of<QuotaLimit> auto& quota) {
-    auto& [limit, window, lease, unit, time_zone, anchor, overdraft] = quota;
+    auto& [limit, window, lease, unit, time_zone, anchor, overdraft, overage] = quota;
     return io(field.limit(limit), field.window(window), field.lease(lease), field.unit(unit),
-              field.time_zone(time_zone), field.anchor(anchor), field.overdraft(overdraft)) &&
-           window != Duration::zero() && quota.is_calendar() == !time_zone.empty() &&
-           !(quota.is_calendar() && window) && is_anchor(unit, anchor) &&
-           overdraft <= (lease ? 0 : overdraft_max);
+              field.time_zone(time_zone), field.anchor(anchor), field.overdraft(overdraft),
+              field.overage(overage)) &&
+           overage <= unlimited_overage && window != Duration::zero() &&
+           quota.is_calendar() == !time_zone.empty() && !(quota.is_calendar() && window) &&
+           is_anchor(unit, anchor) && overdraft <= (lease ? 0 : overdraft_max);
 }
 
 bool map(auto io, schema::QuotaOverride field, Of<QuotaOverride> auto& own) {
     auto& [parts, values] = own;
-    auto& [limit, window, lease, unit, time_zone, anchor, overdraft] = values;
+    auto& [limit, window, lease, unit, time_zone, anchor, overdraft, overage] = values;
     return io(field.parts(parts), field.limit(limit), field.window(window), field.lease(lease),
               field.unit(unit), field.time_zone(time_zone), field.anchor(anchor),
-              field.overdraft(overdraft)) &&
+              field.overdraft(overdraft), field.overage(overage)) &&
+           overage <= (own.has(QuotaPart::overage) ? unlimited_overage : 0) &&
            parts <= all_quota_parts && window != Duration::zero() &&
            own.has(QuotaPart::time_zone) == !time_zone.empty() &&
            !(values.is_calendar() && window) && is_anchor(unit, anchor) &&
@@ -194,13 +196,14 @@ bool map(auto io, schema::QuotaOverride field, Of<QuotaOverride> auto& own) {
 
 // The other members of NamedLimit are never stored.
 bool map_limit(auto io, schema::NamedLimit field, auto& parts, auto& named) {
-    auto& [limit, window, lease, unit, time_zone, anchor, overdraft] = named.allowance;
+    auto& [limit, window, lease, unit, time_zone, anchor, overdraft, overage] = named.allowance;
     return io(field.parts(parts), field.kind(named.kind), field.per_key(named.is_per_key),
               field.unit(unit), field.anchor(anchor), field.limit(limit), field.window(window),
               field.overdraft(overdraft), field.overage(named.overage), field.name(named.name),
               field.meter(named.meter), field.time_zone(time_zone), field.except(named.except)) &&
-           !named.name.empty() && derive(lease, false) && window != Duration::zero() &&
-           !(named.allowance.is_calendar() && window) && is_anchor(unit, anchor);
+           !named.name.empty() && derive(lease, false) && derive(overage, 0) &&
+           window != Duration::zero() && !(named.allowance.is_calendar() && window) &&
+           is_anchor(unit, anchor);
 }
 
 bool map(auto io, schema::NamedLimit field, Of<NamedLimit> auto& limit) {

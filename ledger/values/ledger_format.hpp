@@ -29,6 +29,7 @@
 //           QuotaRecounted; how units were paid, in usage rows, summaries and statements
 //           `restingDebt` of KeyChanged; `spent` of KeyCredited
 //           meters and named limits; a plan's `scopes`; `statements` of a portal
+//   7       `overage` of a plan's quota, and of a customer's quota override
 //
 // A program that meets an event that it does not know can't go on. So while the nodes of a cluster
 // are upgraded one after the other, nothing of a newer format is written until all of them read it
@@ -42,7 +43,9 @@
 namespace keyledger { inline namespace ledger {
 
 // What this program reads and writes; and the oldest that it can still hold itself to.
-inline constexpr std::uint32_t ledger_format_newest = 6, ledger_format_oldest = 1;
+inline constexpr std::uint32_t ledger_format_newest = 7, ledger_format_oldest = 1;
+// What a new ledger starts with. Released edges and verifiers read it.
+inline constexpr std::uint32_t ledger_format_initial = 6;
 
 // Event types and a key's fields state their own formats (event_kind.hpp, key_fields.hpp). These
 // are the formats of other features.
@@ -66,6 +69,7 @@ inline constexpr std::uint32_t split_format = 6, free_environments_format = 6;
 inline constexpr std::uint32_t further_checks_format = 6;
 // They also hand out places in a key's second rate window.
 inline constexpr std::uint32_t burst_draws_format = 6;
+inline constexpr std::uint32_t quota_overage_format = 7;
 
 // Each node says up to which format it reads whenever it starts, behind its version in
 // LedgerStarted: "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". It

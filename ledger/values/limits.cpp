@@ -22,6 +22,7 @@ std::optional<std::chrono::year_month_day> parse_anchor_date(std::string_view te
 }
 
 std::uint32_t format_of_quota(const QuotaLimit& quota) {
+    if (quota.overage != 0) return quota_overage_format;
     if (quota.overdraft != 0) return overdrafts_format;
     if (quota.anchor != 0 || quota.unit == CalendarUnit::year) return billing_periods_format;
     return quota.is_calendar() ? limits_format : ledger_format_oldest;

@@ -15,6 +15,7 @@ inline constexpr Duration window_min = std::chrono::seconds(1);
 inline constexpr Duration window_max = std::chrono::days(366);
 inline constexpr std::uint32_t rate_limit_max = 1'000'000'000;
 inline constexpr std::uint64_t quota_limit_max = 1'000'000'000'000'000;
+inline constexpr std::uint64_t unlimited_overage = quota_limit_max + 1;
 inline constexpr std::uint64_t quota_lease_limit_min = 1'000;
 // Not bounded by the limit, since that of a prepaid quota is 0.
 inline constexpr std::uint64_t overdraft_max = 1'000'000'000;
@@ -63,11 +64,16 @@ struct QuotaLimit {
     Anchor anchor = 0;
     // Each node may allow this many units that the ledger doesn't know of yet.
     std::uint64_t overdraft = 0;
+    // What a customer may use beyond the limit and their credits, as the seller has set it. Checks
+    // go by KeyState::overage_in_force(). It is 0 in a NamedLimit, which has its own member.
+    std::uint64_t overage = 0;
     bool is_calendar() const { return unit != CalendarUnit::none; }
+    // Whether nodes may allow checks from it first, and report their units afterward.
+    bool is_reported_late() const { return overdraft > 0 || overage == unlimited_overage; }
     friend bool operator==(const QuotaLimit&, const QuotaLimit&) = default;
 };
 
-// The ledger format that its window and its overdraft need.
+// The ledger format that its window, overdraft and overage need.
 std::uint32_t format_of_quota(const QuotaLimit& quota);
 
 // What is left of a quota. `remaining` includes the credits; negative credits are a debt.

@@ -101,9 +101,8 @@ std::vector<NamedLimit> limits_in_force(std::vector<NamedLimit> limits, const Ow
         }
         limit.is_main =
             !(own.has_quota && limit.meter == cost_meter) && is_longest_quota(limit, limits);
-        if (!limit.is_main) continue;
-        const MeterAmount* cap = find_amount_on(own.caps, limit.meter);
-        limit.overage_in_force = cap ? std::min(limit.overage, cap->units) : limit.overage;
+        if (limit.is_main)
+            limit.overage_in_force = capped_overage(limit.overage, own.caps, limit.meter);
     }
     return limits;
 }

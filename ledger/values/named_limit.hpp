@@ -4,6 +4,7 @@
 #include "ledger/values/limits.hpp"
 #include "ledger/values/meters.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -16,7 +17,6 @@
 namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t named_limits_max = 128, limits_of_meter_max = 4;
-inline constexpr std::uint64_t unlimited_overage = quota_limit_max + 1;
 
 // Stored by number: append only.
 enum class LimitKind : std::uint8_t { rate, quota };
@@ -44,6 +44,13 @@ struct NamedLimit {
     bool is_quota() const { return kind == LimitKind::quota; }
     friend bool operator==(const NamedLimit&, const NamedLimit&) = default;
 };
+
+// The seller's overage on a meter, within the customer's cap.
+inline std::uint64_t capped_overage(std::uint64_t overage, std::span<const MeterAmount> caps,
+                                    std::string_view meter) {
+    const MeterAmount* cap = overage > 0 ? find_amount_on(caps, meter) : nullptr;
+    return cap ? std::min(overage, cap->units) : overage;
+}
 
 // The part of KeyState::named_limits() that is on one meter.
 std::span<const NamedLimit> limits_on(std::span<const NamedLimit> limits, std::string_view meter);

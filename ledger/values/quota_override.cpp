@@ -13,6 +13,7 @@ QuotaOverride override_of(const QuotaLimit& quota) {
     QuotaOverride own{.parts = all_quota_parts, .values = quota};
     own.set(QuotaPart::time_zone, quota.is_calendar());
     own.set(QuotaPart::anchor, quota.unit >= CalendarUnit::week);
+    own.set(QuotaPart::overage, quota.overage != 0);
     return own;
 }
 
@@ -21,6 +22,7 @@ void apply_override(std::optional<QuotaLimit>& quota, const QuotaOverride& own) 
     if (!quota) quota.emplace().unit = CalendarUnit::month;
     const QuotaLimit& values = own.values;
     if (own.has(QuotaPart::limit)) quota->limit = values.limit;
+    if (own.has(QuotaPart::overage)) quota->overage = values.overage;
     if (own.has(QuotaPart::window)) {
         if (own.has(QuotaPart::anchor) || quota->unit != values.unit) quota->anchor = values.anchor;
         quota->window = values.window;

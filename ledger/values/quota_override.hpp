@@ -16,8 +16,9 @@ enum class QuotaPart : std::uint8_t {
     anchor = 8,  // only with a window, which gives it its meaning
     overdraft = 16,
     lease = 32,
+    overage = 64,  // since format 7
 };
-inline constexpr std::uint8_t all_quota_parts = 63;
+inline constexpr std::uint8_t all_quota_parts = 127;
 
 struct QuotaOverride {
     std::uint8_t parts = 0;  // those that it states
@@ -28,7 +29,8 @@ struct QuotaOverride {
     friend bool operator==(const QuotaOverride&, const QuotaOverride&) = default;
 };
 
-// Gives this quota under any plan.
+// Gives this quota under any plan. An overage of 0 is left to the plan, since stating it would need
+// format 7.
 QuotaOverride override_of(const QuotaLimit& quota);
 
 // Without a limit on either side there is no quota. Without a window it is monthly, like the bill.

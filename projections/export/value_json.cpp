@@ -215,6 +215,7 @@ void write_quota_limit(JsonWriter& writer, const std::optional<QuotaLimit>& limi
         return;
     }
     write_quota_members(writer.begin_object(), *limit);
+    if (limit->overage != 0) write_overage(writer.key("overage"), limit->overage);
     if (limit->lease) writer.field("lease", true);
     writer.end_object();
 }
@@ -231,6 +232,7 @@ void write_quota_override(JsonWriter& writer, const std::optional<QuotaOverride>
     if (own->has(QuotaPart::time_zone)) writer.field("timeZone", quota.time_zone);
     if (own->has(QuotaPart::overdraft)) writer.field("overdraft", quota.overdraft);
     write_anchor_member(writer, quota);
+    if (own->has(QuotaPart::overage)) write_overage(writer.key("overage"), quota.overage);
     if (own->has(QuotaPart::lease)) writer.field("lease", quota.lease);
     writer.end_object();
 }

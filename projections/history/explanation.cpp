@@ -91,6 +91,8 @@ std::uint64_t origin_of_limit(const History& history, const KeyState& key, const
                               Setting limit) {
     std::uint64_t seq = origins.of(limit);
     if (limit == Setting::quota) seq = std::max(seq, origins.of(Setting::quota_override));
+    if (limit == Setting::quota && key.quota() && key.quota()->overage > 0)
+        seq = std::max(seq, origins.of(Setting::overage_caps));
     if ((present_settings(key.settings) & bit_of(limit)) != 0 || key.settings.plan.empty())
         return seq;
     seq = std::max(seq, origins.of(Setting::plan));
@@ -373,8 +375,7 @@ private:
         const bool fits = std::cmp_greater_equal(standing.room(limit.overage()), limit.units);
         rule.result = fits ? RuleResult::passed : RuleResult::failed;
         rule.detail = std::to_string(standing.remaining(limit.overage()));
-        if (!fits && limit.named && limit.named->is_main &&
-            std::cmp_greater_equal(standing.room(limit.named->overage), limit.units))
+        if (!fits && std::cmp_greater_equal(standing.room(limit.sellers_overage()), limit.units))
             rule.overage_cap = limit.overage();
         return rule;
     }

@@ -108,7 +108,7 @@ std::optional<SoughtTexts> KeyFilter::sought_text(const WorkspaceDocument& works
 bool ActivityFilter::matches(const ListedKey& key, const HealthReader& health) const {
     if (quota_percent) {
         const std::optional<QuotaShare> share = health.quota_of(key);
-        if (!share || share->percent() < *quota_percent) return false;
+        if (!share || share->fullness() < *quota_percent) return false;
     }
     if (has_old_secret_in_use && *has_old_secret_in_use != health.has_old_secret_in_use(key))
         return false;

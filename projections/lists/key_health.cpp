@@ -10,10 +10,22 @@
 
 namespace keyledger { inline namespace projections {
 
+std::uint64_t QuotaShare::fullness(std::uint64_t whole) const {
+    if (used >= total) return whole;
+    __extension__ using Product = unsigned __int128;
+    const Product share = Product{used} * whole / (included > 0 ? included : total);
+    return static_cast<std::uint64_t>(std::min<Product>(share, whole - 1));
+}
+
 QuotaShare quota_share_of(const NamedLimit& quota, const KeyUse& use, Timestamp now) {
     const QuotaStanding standing = standing_of(quota, use, now);
     const std::int64_t sum = static_cast<std::int64_t>(standing.used) + standing.room(quota);
     std::uint64_t total = sum > 0 ? static_cast<std::uint64_t>(sum) : 0;
+    if (quota.overage_in_force > 0) {
+        const std::int64_t included = static_cast<std::int64_t>(standing.used) + standing.balance;
+        return {standing.used, total, quota.name,
+                static_cast<std::uint64_t>(std::max<std::int64_t>(included, 0))};
+    }
     // A `quota` without credits shows its limit, even if that was lowered below what is spent.
     if (!quota.is_named() && standing.credits == 0 && standing.used > 0)
         total -= less_or_zero(use.quota_spent, quota.allowance.limit);
@@ -23,12 +35,13 @@ QuotaShare quota_share_of(const NamedLimit& quota, const KeyUse& use, Timestamp 
 std::optional<QuotaShare> fullest_share_of(const KeyState& key, const KeyUse& use, Timestamp now) {
     std::optional<QuotaShare> fullest;
     each_quota(key, [&](const NamedLimit& quota) {
-        if (key.is_closed() || quota.is_unlimited()) return;
+        if (key.is_closed()) return;
         QuotaShare share = quota_share_of(quota, use, now);
+        if (quota.is_unlimited() && share.included == 0) return;
         // A product that the customer hasn't bought needs no attention.
         const bool is_product = quota.is_named() && !is_built_in_meter(quota.meter);
         if (is_product && share.used + share.total == 0) return;
-        if (!fullest || share.percent() > fullest->percent()) fullest = std::move(share);
+        if (!fullest || share.fullness() > fullest->fullness()) fullest = std::move(share);
     });
     return fullest;
 }
@@ -192,8 +205,8 @@ std::string_view HealthReader::state_of(const ListedKey& key, const KeyHealth& h
     if (standing.closed_at) return "account_closed";
     if (standing.suspended_at) return "account_suspended";
     if (standing.has_expired(now_)) return "account_expired";
-    const std::uint64_t own = health.quota ? health.quota->percent() : 0;
-    const std::uint64_t shared = health.account_quota ? health.account_quota->percent() : 0;
+    const std::uint64_t own = health.quota ? health.quota->fullness() : 0;
+    const std::uint64_t shared = health.account_quota ? health.account_quota->fullness() : 0;
     if (own == 100) return "quota_used_up";
     if (shared == 100) return "account_quota_used_up";
     if (health.refusal) return "refused";

@@ -18,15 +18,20 @@ namespace keyledger { inline namespace projections {
 inline constexpr std::uint64_t quota_near_percent = 80;
 inline constexpr Duration expiry_near = std::chrono::days(7);
 
-// Of the current window. `total` includes credits, and `used` includes a debt.
+// Of the current window. `total` includes credits and overage, and `used` includes a debt. A
+// customer who has used 1,410 units of 1,000, with an overage of 5,000, is at 23% of the total and
+// is still served. Lists must find them all the same, so these go by fullness().
 struct QuotaShare {
     std::uint64_t used = 0, total = 0;
-    std::string limit_name{};  // of a named quota, whose `total` includes its overage
+    std::string limit_name{};    // of a named quota
+    std::uint64_t included = 0;  // the limit and credits, if there is overage beyond them
 
     // Rounds down, so 100 means that nothing is left.
     std::uint64_t percent() const { return used >= total ? 100 : used * 100 / total; }
+    // The share of the included units, out of `whole`. It is less while any overage is left.
+    std::uint64_t fullness(std::uint64_t whole = 100) const;
 };
-// Of one from each_quota(), unless its overage is unlimited.
+// Of one from each_quota().
 QuotaShare quota_share_of(const NamedLimit& quota, const KeyUse& use, Timestamp now);
 // Of all the quotas that a key or customer has.
 std::optional<QuotaShare> fullest_share_of(const KeyState& key, const KeyUse& use, Timestamp now);

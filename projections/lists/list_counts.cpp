@@ -29,7 +29,7 @@ void ListCounts::add(const ListedKey& key, const WorkspaceDocument& workspace,
         if (last_week->is_in_use(state.id, key.use)) ++expiring_in_use;
     }
     if (const std::optional<QuotaShare> share = health.quota_of(key)) {
-        if (share->percent() >= quota_near_percent) ++quota_near;
+        if (share->fullness() >= quota_near_percent) ++quota_near;
         if (share->percent() == 100) ++quota_used_up;
     }
 }

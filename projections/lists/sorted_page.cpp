@@ -14,11 +14,7 @@ namespace {
 constexpr std::size_t ranked_name_bytes = 256;  // keeps a cursor short
 
 std::int64_t ranked_share(const std::optional<QuotaShare>& share) {
-    constexpr std::int64_t whole = 1'000'000'000;
-    if (!share) return -1;
-    if (share->used >= share->total) return whole;
-    return static_cast<std::int64_t>(static_cast<double>(share->used) /
-                                     static_cast<double>(share->total) * whole);
+    return share ? static_cast<std::int64_t>(share->fullness(1'000'000'000)) : -1;
 }
 
 KeyRank rank_in_list(const ListedKey& key, KeySorting::By by, Timestamp now) {

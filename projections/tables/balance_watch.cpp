@@ -23,6 +23,7 @@ constexpr std::int64_t paced_rows_max = 10'000, paced_overdrafts_max = 32;
 
 bool is_watched(const KeyState& key) {
     return (key.quota() && key.quota()->overdraft > 0) ||
+           key.overage_in_force() == unlimited_overage ||
            std::ranges::any_of(key.named_limits(), is_paid_locally);
 }
 
@@ -31,13 +32,14 @@ void BalanceWatch::note_limit(const NamedLimit& limit) {
 }
 
 void BalanceWatch::note_plan(const PlanTerms& terms) {
-    if (terms.quota && terms.quota->overdraft > 0) is_in_use_ = true;
+    if (terms.quota && terms.quota->is_reported_late()) is_in_use_ = true;
     for (const NamedLimit& limit : terms.named_limits) note_limit(limit);
 }
 
 void BalanceWatch::note_settings(const KeySettings& settings) {
     const auto& part = settings.quota_override;
-    if ((settings.quota && settings.quota->overdraft > 0) || (part && part->values.overdraft > 0))
+    if ((settings.quota && settings.quota->overdraft > 0) ||
+        (part && part->values.is_reported_late()))
         is_in_use_ = true;
     for (const OwnLimit& own : settings.named_limits) note_limit(own.values);
 }
@@ -47,6 +49,15 @@ void BalanceWatch::note_spending(const KeyEntry& key, const KeyState& state,
                                  const KeyUse& after, std::uint64_t seq, Timestamp time) {
     if (!is_watched(state)) return;
     bool has_changed = !meters.empty(), matters = false;
+    // Unlimited overage can't run out, so then only the size of a step matters.
+    const auto note_quota = [&](std::uint64_t counter, const QuotaLimit& quota,
+                                std::uint64_t overage, std::uint64_t size, std::int64_t had,
+                                std::int64_t left) {
+        if (overage == unlimited_overage)
+            return note_left({&key, counter}, size, 0, had, left, time);
+        const auto more = static_cast<std::int64_t>(overage);
+        return note_left({&key, counter}, size, quota.overdraft, had + more, left + more, time);
+    };
     if (const auto& quota = state.quota()) {
         const bool is_new_window = before.quota_window != after.quota_window;
         const std::int64_t had =
@@ -54,8 +65,9 @@ void BalanceWatch::note_spending(const KeyEntry& key, const KeyState& state,
                 .remaining;
         if (const std::int64_t left = counted_balance(*quota, after).remaining; had != left) {
             has_changed = true;
-            matters = note_left({&key, 0}, quota->limit, quota->overdraft, had, left, time) ||
-                      is_new_window;
+            const std::uint64_t overage = state.overage_in_force();
+            const std::uint64_t size = quota->limit + std::min(debt_of(after), overage);
+            matters = note_quota(0, *quota, overage, size, had, left) || is_new_window;
         }
     }
     for (const MeterBalance& balance : meters) {
@@ -63,13 +75,10 @@ void BalanceWatch::note_spending(const KeyEntry& key, const KeyState& state,
             if (!limit.is_quota()) continue;
             const QuotaStanding had = standing_of(limit, before, time);
             const QuotaStanding left = standing_of(limit, after, time);
-            const WatchedQuota quota{&key, limit.counter};
             const std::uint64_t size = std::max(limit.allowance.limit, left.used);
             matters |= had.is_known != left.is_known || had.window != left.window;
-            matters |= limit.overage_in_force == unlimited_overage
-                           ? note_left(quota, size, 0, had.balance, left.balance, time)
-                           : note_left(quota, size, limit.allowance.overdraft, had.room(limit),
-                                       left.room(limit), time);
+            matters |= note_quota(limit.counter, limit.allowance, limit.overage_in_force, size,
+                                  had.balance, left.balance);
         }
     }
     if (matters || (has_changed && has_room_for_small_change(time))) list(key, seq);

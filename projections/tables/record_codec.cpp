@@ -35,6 +35,7 @@ void fields(auto& io, MaybeConst<Secret> auto& secret) {
 // The limits are encoded like those of a key. These flags have no value of their own there.
 constexpr std::uint64_t with_key_rate_limit = record_flags::of_account;
 constexpr std::uint64_t with_newer_terms = record_flags::of_identity;
+constexpr std::uint64_t with_overage = record_flags::imported;
 
 void fields(FieldWriter& out, const PlanTerms& terms) {
     KeyState limits;
@@ -44,9 +45,11 @@ void fields(FieldWriter& out, const PlanTerms& terms) {
     std::uint64_t flags = record_flags::append_flagged(flagged, limits);
     append_setting(flagged, terms.key_rate_limit);
     if (!terms.named_limits.empty() || terms.scopes) flags |= with_newer_terms;
+    if (terms.has_quota_overage()) flags |= with_overage;
     out(terms.name, terms.key_rate_limit ? flags | with_key_rate_limit : flags);
     out.rest(flagged);
     if (flags & with_newer_terms) out(terms.named_limits, terms.scopes);
+    if (flags & with_overage) out(terms.quota->overage);
 }
 
 void fields(FieldReader& in, PlanTerms& terms) {
@@ -58,6 +61,7 @@ void fields(FieldReader& in, PlanTerms& terms) {
     if (reader.flags & with_newer_terms) in(terms.named_limits, terms.scopes);
     terms.rate_limit = limits.settings.rate_limit;
     terms.quota = limits.settings.quota;
+    if (terms.quota && (reader.flags & with_overage)) in(terms.quota->overage);
 }
 
 void fields(auto& io, MaybeConst<Plan> auto& plan) {
@@ -189,12 +193,13 @@ void append_setting(std::string& out, const QuotaLimit& quota) {
 }
 
 void append_setting(std::string& out, const QuotaOverride& own) {
-    const auto& [limit, window, lease, unit, time_zone, anchor, overdraft] = own.values;
+    const auto& [limit, window, lease, unit, time_zone, anchor, overdraft, overage] = own.values;
     for (const std::uint64_t number :
          {std::uint64_t{own.parts}, limit, std::uint64_t{lease}, static_cast<std::uint64_t>(unit),
           std::uint64_t{anchor}, overdraft})
         append_varint(out, number);
     FieldWriter{out}(window.value_or(Duration{}).count(), time_zone);
+    if (own.has(QuotaPart::overage)) append_varint(out, overage);
 }
 
 void append_setting(std::string& out, const std::vector<OwnLimit>& limits) {

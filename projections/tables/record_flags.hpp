@@ -108,6 +108,7 @@ struct FlaggedReader {
         quota.overdraft = in.number(overdraft_max);
         if (const Duration window(in.signed_number()); window > Duration{}) quota.window = window;
         in.text(quota.time_zone);
+        if (own.has(QuotaPart::overage)) quota.overage = in.number(unlimited_overage);
     }
     void read(std::vector<OwnLimit>& limits) { read_record(limits); }
     void read(MeterAmounts& amounts) { read_record(amounts); }

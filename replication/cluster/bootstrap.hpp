@@ -53,7 +53,7 @@ std::optional<MintedRootKey> root_key_of(std::string_view token, const Clock& cl
 struct FirstFormat {
     // Below audit_trail_format, the ledger begins in the oldest, until a feature needs a newer one.
     std::uint32_t number = ledger_format_oldest;
-    bool is_open = false;  // the first start takes the newest that the server's format_max allows
+    bool is_open = false;  // the first start takes ledger_format_initial, or a lower format_max
     bool has_audit_trail() const { return number >= audit_trail_format; }
 };
 

@@ -23,7 +23,7 @@ constexpr std::size_t listed_at_once = 250;
 // Visits the counter of each quota with an overdraft, and what is left of it.
 void each_overdraft(const KeyState& key, const KeyUse& use, Timestamp now, auto visit) {
     if (key.quota() && key.quota()->overdraft > 0)
-        visit(0, quota_remaining(*key.quota(), use, now));
+        visit(0, standing_of(*key.quota(), use, now).room(key.overage_in_force()));
     for (const NamedLimit& limit : key.named_limits()) {
         if (limit.allowance.overdraft > 0 && use.meters.find(limit.meter))
             visit(limit.counter, standing_of(limit, use, now).room(limit));

@@ -57,8 +57,7 @@ std::int64_t take_standing(Payer& payer, const QuotaStanding& standing, Timestam
     payer.standing = standing;
     if (payer.window_end == Timestamp{})
         payer.window_end = end_of_quota_window(*payer.quota, standing.window, now);
-    return !payer.named || payer.named->is_unlimited() ? standing.balance
-                                                       : standing.room(*payer.named);
+    return payer.overage == unlimited_overage ? standing.balance : standing.room(payer.overage);
 }
 
 Overdrawn overdrawn_by(const OverdrawnByKey& all, const OverdrawnId& id) {
@@ -151,7 +150,7 @@ Payment::Kind Overdrafts::pay_one(Shard& shard, Payer& payer, const KeyUse& use,
     const BalanceKnowledge knowledge = knowledge_;
     const bool is_known = knowledge == BalanceKnowledge::known;
     const bool is_outdated = !shard.outdated.empty() && shard.outdated.contains(payer.entry);
-    const bool is_bounded = !payer.named || !payer.named->is_unlimited();
+    const bool is_bounded = payer.overage != unlimited_overage;
     const auto overdraft = static_cast<std::int64_t>(payer.quota->overdraft);
     std::int64_t in_ledger = stated;
     if (is_bounded && (!is_known || is_outdated || !payer.standing.is_known)) {

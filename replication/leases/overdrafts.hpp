@@ -21,6 +21,7 @@ struct Payer {
     const NamedLimit* named = nullptr;
     std::int64_t units = 0;
     Timestamp window_end{};    // if unset, it follows from `standing`
+    std::uint64_t overage = 0;  // in force
     QuotaStanding standing{};  // Overdrafts::pay sets it for the answer
 };
 

@@ -20,7 +20,8 @@ std::vector<NoticeRaised> due_quota(const KeyId& key, const NamedLimit& quota, c
                                     std::uint64_t top_up, Timestamp time) {
     const QuotaStanding standing = standing_of(quota, use, time);
     // An unused quota of 0 only makes the meter prepaid.
-    if (!standing.is_known || (quota.is_named() && standing.used == 0)) return {};
+    if (!standing.is_known || ((quota.is_named() || quota.overage > 0) && standing.used == 0))
+        return {};
     const std::uint64_t limit = quota.allowance.limit;
     const auto end = quota_resets_at(quota.allowance, standing.window, time).value_or(Timestamp{});
     std::vector<NoticeRaised> due;

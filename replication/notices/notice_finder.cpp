@@ -112,12 +112,14 @@ void NoticeFinder::look_at(const Event& event, Timestamp now) {
     if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
         for (const UseRow& row : used->rows) {
             if (!row.meters->balances.empty()) look_at_named_quotas(row.key, event.envelope, &row);
-            if (row.charged) look_at_quota(row.key, row.excess < row.cost ? seq : 0);
+            const bool is_overage =
+                row.billed && row.billed->overage > 0 && !spends_balance(row, cost_meter);
+            if (row.charged) look_at_quota(row.key, row.excess < row.cost && !is_overage ? seq : 0);
             // The other rows of a flush take nothing from a quota.
             if (row.cost > 0 && used->flush.number == 0) {
                 const bool had_units =
                     !used->is_charge() || std::cmp_greater(row.cost, -row.balance.remaining);
-                look_at_quota(row.key, had_units ? seq : 0);
+                look_at_quota(row.key, had_units && !is_overage ? seq : 0);
             }
             if (row.outcome != Outcome::revoked && row.outcome != Outcome::expired) continue;
             if (!read_wanted(tables_.find_key(row.key), NoticeType::used_after_end)) continue;
@@ -129,11 +131,16 @@ void NoticeFinder::look_at(const Event& event, Timestamp now) {
         // A payment spends nothing, and an unused quota of 0 only makes the key prepaid.
         if (recounted->new_windows && recounted->spent > 0) look_at_quota(recounted->of_key, seq);
     } else if (const KeyId* id = key_of(event.body)) {
-        if (const KeyEntry* entry = tables_.find_key(*id)) look_at_expiry(*entry, now);
+        const KeyEntry* const entry = tables_.find_key(*id);
+        if (entry) look_at_expiry(*entry, now);
         // A lower limit may be reached without any further use. A first quota of 0 only makes the
         // key prepaid.
         const auto* changed = std::get_if<KeyChanged>(&event.body);
         if (changed && changed->changes_quota() && changed->quota_before()) look_at_quota(*id, 0);
+        // So may a lower cap on its overage.
+        if (changed && changed->has(Setting::overage_caps) && entry &&
+            entry->state().quota().value_or(QuotaLimit{}).overage > 0)
+            look_at_quota(*id, 0);
         if (changed) look_at_named_quotas(*id, event.envelope);
     }
 }

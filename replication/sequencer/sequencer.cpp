@@ -550,7 +550,8 @@ void Sequencer::start(std::function<void()> started, std::vector<Submission> uns
     const bool raises_format = settings_.format >= audit_trail_format && is_format_open(log_);
     if (raises_format || owes_settings()) {
         submit_own(RecordStart{start}, [](const Submitted&) {});
-        if (raises_format) submit_own(RaiseFormat{settings_.format}, [](const Submitted&) {});
+        const RaiseFormat raise{std::min(settings_.format, ledger_format_initial)};
+        if (raises_format) submit_own(raise, [](const Submitted&) {});
         state_settings(std::move(recorded));
     } else {
         submit_own(RecordStart{start}, std::move(recorded));

@@ -50,6 +50,7 @@ FULL = (
     "monitoring",
     "overdrafts",
     "edge_meters",
+    "quota_overage",
     "pages",
     "release",
     "verify_export",

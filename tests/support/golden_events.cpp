@@ -408,6 +408,22 @@ KeyChanged capped_customer() {
     return changed;
 }
 
+PlanSet plan_with_overage() {
+    PlanSet set{"pro", 6, PlanAction::changed, {"Pro"}, {"Pro"}};
+    set.after.quota = {500, {}, false, CalendarUnit::month, "UTC", 0, 0, 80};
+    return set;
+}
+
+KeyChanged customer_with_overage() {
+    KeyChanged changed;
+    changed.key = {uuid(0x11)};
+    changed.changed = bit_of(Setting::quota_override);
+    changed.before.quota_override.emplace().set(QuotaPart::overage);
+    changed.after.quota_override = changed.before.quota_override;
+    changed.after.quota_override->values.overage = unlimited_overage;
+    return changed;
+}
+
 MeterBalance email_balance() {
     const MeterCount count{77, 1'796'083'200'000, 90, 8, 7, 1'793'491'200'000, 6, false, true};
     return {"emails", 40, {count}};
@@ -593,14 +609,22 @@ std::vector<Event> golden_events() {
         full(UsageReported{{report_header()}}),
         full(FeedSealed{118'500, {{{uuid(0x66)}, {118'410, digest(0x30)}}}}),
         identity_set_by_person(),
-        full(ReviewOpened{{uuid(0x77)}, "Q1", "live", "leads:read",
-                          Timestamp(Duration(1'800'000'000'000)), 118'400, 2, digest(0x40)}),
+        full(ReviewOpened{{uuid(0x77)},
+                          "Q1",
+                          "live",
+                          "leads:read",
+                          Timestamp(Duration(1'800'000'000'000)),
+                          118'400,
+                          2,
+                          digest(0x40)}),
         full(ReviewListed{{uuid(0x77)}, 2000, {{{uuid(0x11)}, 1}, {{uuid(0x22)}, 3}}}),
         full(ReviewDecided{{uuid(0x77)}, 1, {{{uuid(0x11)}, 1, false}, {{uuid(0x22)}, 4, true}}}),
         full(ReviewClosed{{uuid(0x77)}, true, 5, {1, 2, 3, 4}}),
         full(WorkspaceCreated{deriving}),
         full(TokenKeySet{digest(0x20)}),
-        full(PlanSet{"pro", 2, PlanAction::changed,
+        full(PlanSet{"pro",
+                     2,
+                     PlanAction::changed,
                      {"Pro", RateLimit{10, Duration(1000)}, QuotaLimit{100, {}}},
                      {"Pro+", {}, QuotaLimit{200, {}, false, CalendarUnit::day, "UTC"}},
                      {{0, 1'800'000'000'000}}}),
@@ -617,14 +641,18 @@ std::vector<Event> golden_events() {
                         .of_account = true}),
         full(KeySuspended{.key = key, .of_account = true}),
         full(KeySuspended{.key = key, .unused = true}),
-        full(PlanSet{"pro", 3, PlanAction::changed,
+        full(PlanSet{"pro",
+                     3,
+                     PlanAction::changed,
                      {"Pro", {}, QuotaLimit{100, {}, false, CalendarUnit::month, "UTC", 17}},
                      {"Pro", {}, QuotaLimit{900, {}, false, CalendarUnit::year, "UTC", 317}},
                      {{317, 1'805'241'600'000}}}),
         full(refund_of_charge()),
         full(WorkspaceCreated{suspending}),
         full(WorkspaceCreated{branded}),
-        full(PlanSet{"pro", 3, PlanAction::changed,
+        full(PlanSet{"pro",
+                     3,
+                     PlanAction::changed,
                      {"Pro", {}, QuotaLimit{100, {}, false, CalendarUnit::month, "UTC", 17}},
                      {"Pro", {}, QuotaLimit{900, {}, false, CalendarUnit::year, "UTC", 317, 9}},
                      {{317, 1'805'241'600'000}}}),
@@ -635,14 +663,21 @@ std::vector<Event> golden_events() {
         full(changed_customer()),
         full(WorkspaceCreated{selling_document()}),
         full(KeyCredited{.key = key, .withdrawn = 70}),
-        full(PlanSet{"pro", 4, PlanAction::changed, {"Pro"},
-                     {"Pro", {}, QuotaLimit{100, {}}, RateLimit{10, Duration(1000)}}, {}, true}),
+        full(PlanSet{"pro",
+                     4,
+                     PlanAction::changed,
+                     {"Pro"},
+                     {"Pro", {}, QuotaLimit{100, {}}, RateLimit{10, Duration(1000)}},
+                     {},
+                     true}),
         full(FormatRaised{}),
         full(SettingsStated{7, 2, {{"console", "true"}, {"trusted_networks", "0.0.0.0/0"}}}),
         full(answered(403, "insufficient_scope")),
         bare(StreamKind::audit, answered(401, "unknown")),
         full(derived_uses()),
-        full(ReviewDecided{{uuid(0x77)}, 2, {{{uuid(0x11)}, 1, false}},
+        full(ReviewDecided{{uuid(0x77)},
+                           2,
+                           {{{uuid(0x11)}, 1, false}},
                            EffectiveAccess{{{{"keys:read", "keys:write"}, "acme", ""},
                                             {{"*"}, "", "claims_not_seen"}}}}),
         full(ReviewDecided{{uuid(0x77)}, 3, {{{uuid(0x22)}, 4, false}}, EffectiveAccess{}}),
@@ -668,6 +703,8 @@ std::vector<Event> golden_events() {
         full(metered_summary()),
         full(metered_statements()),
         full(NoticeRaised{NoticeType::quota_reached, key, {{}, 400, 5'000}, "monthly", "emails"}),
+        full(plan_with_overage()),
+        full(customer_with_overage()),
     };
 }
 

@@ -83,12 +83,14 @@ public:
         drawn.anchor =
             anchor_on(drawn.unit, std::chrono::sys_days(std::chrono::days(u64() % 1461)));
         if (!drawn.lease && coin()) drawn.overdraft = u64() % (overdraft_max + 1);
+        if (coin()) drawn.overage = u64() % (unlimited_overage + 1);
         return drawn;
     }
 
     NamedLimit named_limit() {
         NamedLimit drawn{"n" + text(), one_of(LimitKind::quota), text(), quota(), coin(), texts()};
         drawn.allowance.lease = false;
+        drawn.allowance.overage = 0;
         drawn.overage = u64();
         return drawn;
     }
@@ -113,6 +115,7 @@ public:
         drawn.expires_at = maybe([&] { return time(); });
         drawn.rate_limit = maybe([&] { return rate_limit(); });
         drawn.quota = maybe([&] { return quota(); });
+        if (drawn.quota) drawn.quota->overage = 0;  // only plans and overrides have it
         drawn.account = maybe([&] { return key(); });
         drawn.allowed_origins = texts();
         drawn.plan = text();

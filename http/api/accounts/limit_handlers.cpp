@@ -88,8 +88,8 @@ LateChecks late_checks_of(const AdminDoor& door, const RefundKey& refund) {
         if (!is_cost_late || !one || !quota) continue;
         is_cost_late = ask_for_late_units(late, key.id, state, {"", refund.cost}, now);
         const KeyUse use = one->use();
-        if (quota->overdraft > 0 && (is_window_over(*quota, use.quota_window, now) ||
-                                     use.quota_spent + use.beyond_limit < refund.cost))
+        if (quota->is_reported_late() && (is_window_over(*quota, use.quota_window, now) ||
+                                          use.quota_spent + use.beyond_limit < refund.cost))
             late.is_counted = false;
     }
     if (late.questions.empty()) late.questions.push_back({.key = key.id, .enough = refund.cost});
@@ -251,7 +251,8 @@ void write_charged_quota(JsonWriter& writer, const AdminDoor& door, const UseRow
         return;
     }
     const QuotaLimit& quota = *key->state.quota();
-    write_quota_state(writer, quota, row.balance, quota_resets_at(quota, row.window, row.last));
+    write_quota_state(writer, quota, key->state.overage_in_force(), row.balance,
+                      quota_resets_at(quota, row.window, row.last));
 }
 
 // Adds `meters`: what the events have taken or returned of each. False if one can't be read.

@@ -11,6 +11,7 @@ namespace {
 void write_used_share(JsonWriter& writer, const std::optional<QuotaShare>& share) {
     if (!share) return;
     writer.key("quota").begin_object().field("used", share->used).field("total", share->total);
+    if (share->included > 0) writer.field("included", share->included);
     if (!share->limit_name.empty()) writer.field("limitName", share->limit_name);
     writer.field("percent", share->percent()).end_object();
 }

@@ -25,7 +25,7 @@ void read_plan(Members& members, PlanBody& into) {
     if (into.terms.name.empty()) into.terms.name = into.slug;
     into.terms.rate_limit = read_rate_limit(members.optional("rateLimit"));
     into.terms.key_rate_limit = read_rate_limit(members.optional("keyRateLimit"));
-    into.terms.quota = read_quota(members.optional("quota"));
+    into.terms.quota = read_quota(members.optional("quota"), QuotaOf::plan);
     into.terms.named_limits = read_named_limits(members.optional("namedLimits"));
     if (const JsonField scopes = members.optional("scopes"))
         into.terms.scopes = in_canonical_order(read_scopes(scopes));

@@ -224,6 +224,7 @@ void take_window_from_plan(PortalSession& session, const Plans& plans) {
     own.set(QuotaPart::window, false);
     own.set(QuotaPart::overdraft, bounds.quota->overdraft != 0);
     bounds.quota = plan->terms.quota;
+    bounds.quota->overage = 0;
     if (!bounds.billing_anchor.empty()) bounds.quota->anchor = 0;
     apply_override(bounds.quota, own);
 }

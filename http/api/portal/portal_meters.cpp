@@ -194,13 +194,17 @@ void PortalMeters::write_billing(JsonWriter& writer) const {
     if (!has_bill_in_reach(workspace_.document, customer, bounds)) return;
     write_statement_meters(writer, current_);
     if (shows_statements(workspace_.document, customer, bounds)) writer.field("statements", true);
-    const auto has_overage = [](const NamedLimit& one) { return one.is_main && one.overage > 0; };
-    if (!bounds.may_set_caps || std::ranges::none_of(customer.named_limits(), has_overage)) return;
+    MeterAmounts overages;
+    each_quota(customer, [&](const NamedLimit& quota) {
+        if (quota.is_main && quota.overage > 0)
+            overages.push_back(
+                {quota.is_named() ? quota.meter : std::string(cost_meter), quota.overage});
+    });
+    if (!bounds.may_set_caps || overages.empty()) return;
     writer.key("caps").begin_array();
-    for (const NamedLimit& limit : customer.named_limits()) {
-        if (!has_overage(limit)) continue;
-        write_overage(writer.begin_object().field("meter", limit.meter).key("most"), limit.overage);
-        if (const MeterAmount* cap = find_amount_on(customer.settings.overage_caps, limit.meter))
+    for (const auto& [meter, most] : overages) {
+        write_overage(writer.begin_object().field("meter", meter).key("most"), most);
+        if (const MeterAmount* cap = find_amount_on(customer.settings.overage_caps, meter))
             writer.field("cap", cap->units);
         writer.end_object();
     }

@@ -25,7 +25,8 @@ std::optional<PastKey> portal_customer(const AdminDoor& door, const WorkspaceSta
                                        const OwnerBounds& bounds);
 
 inline bool is_sold_by_meter(const WorkspaceDocument& workspace, const KeyState& customer) {
-    return !workspace.meters.empty() || !customer.named_limits().empty();
+    return !workspace.meters.empty() || !customer.named_limits().empty() ||
+           (customer.quota() && customer.quota()->overage > 0);
 }
 bool shows_statements(const WorkspaceDocument& workspace, const KeyState& customer,
                       const OwnerBounds& bounds);

@@ -69,6 +69,7 @@ export type CheckedCustomer = {
   owner: string | null;
   plan: string | null;
   metadata?: Metadata | null;
+  quota?: QuotaState;
 };
 export type ChosenColumn = {
   name: string;
@@ -151,6 +152,7 @@ export type CustomerQuotaPatch = {
   timeZone?: TimeZone;
   anchor?: Anchor;
   overdraft?: Overdraft;
+  overage?: Overage;
   lease?: boolean | null;
 };
 export type CustomerStatus = "active" | "suspended" | "expired" | "closed";
@@ -743,6 +745,7 @@ export type Quota = {
   timeZone?: TimeZone;
   anchor?: Anchor;
   overdraft?: Overdraft;
+  overage?: Overage;
   lease?: boolean | null;
 };
 export type QuotaLease = {
@@ -760,6 +763,7 @@ export type QuotaLeaseList = {
 export type QuotaShare = {
   used: number;
   total: number;
+  included?: number;
   percent: number;
   limitName?: string;
 };
@@ -772,6 +776,8 @@ export type QuotaState = {
   resetsAt: TimeOrNull;
   credits?: number;
   overdraft?: number;
+  overage?: Overage;
+  overageUsed?: number;
   lease?: boolean;
 };
 export type QuotaWindow = string;

@@ -56,6 +56,8 @@ def pin_limits(body):
             quota["window"] = "month"
     if quota.get("anchor") is not None:
         quota.update(window="month", anchor=17)
+    if quota.get("overage"):  # only customers can have it, and keys share their plan
+        quota["overage"] = 0
 
 
 def pin_meters(body):

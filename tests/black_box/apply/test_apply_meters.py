@@ -46,6 +46,16 @@ class Meters(ApplyCase):
         )
         self.assertEqual(self.apply(self.cli("apply", "--export").stdout), UNCHANGED)
 
+    def test_a_quota_has_the_overage_that_the_file_states(self) -> None:
+        for stated, overage in (
+            (", overage: 2e5", 200000),
+            (", overage: Unlimited", "unlimited"),
+            ("", None),
+        ):
+            self.settle(f"{self.prices}    quota: {{limit: 500, window: month{stated}}}\n")
+            plan = self.expect(self.root.get(f"{self.path}/plans/pro"))
+            self.assertEqual(plan["quota"].get("overage"), overage)
+
     def test_a_meter_and_its_limits_come_and_go_in_one_run(self) -> None:
         self.settle(self.prices.replace("emails", "letters"))
         bound = self.admin(["*"], resource={"kind": "workspace", "id": self.slug})

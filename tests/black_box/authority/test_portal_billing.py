@@ -47,6 +47,16 @@ class Billing(CustomerPortalCase):
         self.problem(cap(user, emails=1), 401)
         self.problem(user.request("GET", "/statements"), 401)
 
+    def test_the_cap_on_cost_lowers_the_overage_of_a_quota(self) -> None:
+        self.put(quota={"limit": 500, "overage": 80})
+        user = self.user()
+        self.assertEqual(cap(user, cost=81).json["rule"], "cap_too_high")
+        self.expect(cap(user, cost=50), 204)
+        self.assertEqual(self.code(user.create()["token"], cost=551), "quota_exceeded")
+        page = self.page(user)
+        self.assertEqual(page["customer"]["caps"], [{"meter": "cost", "most": 80, "cap": 50}])
+        self.assertEqual(page["meters"][0]["quota"]["overage"], 50)
+
     def test_only_a_session_for_the_whole_customer_reaches_their_bill(self) -> None:
         self.sell_meters()
         self.do("charge", meters={"emails": 12})

@@ -1,6 +1,6 @@
 """Webhook notices about calendar quotas, accounts, charges and credits."""
 
-from harness.cases import rfc3339
+from harness.cases import Key, rfc3339
 from harness.moved_clock import DAY, HOUR
 from harness.program import eventually
 from notices.webhook_case import WebhookCase
@@ -98,6 +98,22 @@ class Credits(WebhookCase, LimitCase):
         for cost, percents in ((10, []), (797, []), (1, [80]), (201, []), (1, [100])):
             self.spend(key, cost)
             self.assertEqual(self.news(key), [percents])
+
+    def test_overage_is_announced_at_its_start_and_at_each_cap(self):
+        path = f"/v1/workspaces/{self.home}/customers/ada"
+        terms = {"quota": quota(500, "year", overage=80)}
+        customer = Key(self.expect(self.root.put(path, terms), 201)["id"], None, None)
+        key = self.key(self.home, owner="ada")
+        self.spend(key, 530)
+        self.assertEqual(self.news(customer), [[80, 100]])
+        self.credit(customer, 10)
+        self.spend(key, 10)
+        self.assertEqual(self.news(customer), [[]])
+        self.expect(self.root.patch(path, {"overageCaps": {"cost": 20}}))
+        self.assertEqual(self.news(customer), [[100]])
+        self.expect(self.root.patch(path, {"overageCaps": None}))
+        self.spend(key, 50)
+        self.assertEqual(self.news(customer), [[100]])
 
     def test_a_debt_is_announced_again_only_after_it_was_paid_off(self):
         key = self.limited(0)

@@ -1,4 +1,4 @@
-"""A new ledger takes the newest format at its first start. Every other ledger keeps its own."""
+"""A new ledger takes format 6 at its first start. Every other ledger keeps its own."""
 
 from harness.cases import made_up_token
 from harness.cluster_cases import ClusterCase
@@ -14,7 +14,7 @@ def format_of(server: Server) -> int:
 
 
 class Plain(TerminalCase):
-    def test_it_has_the_newest_format(self) -> None:
+    def test_it_has_format_6(self) -> None:
         (raised,) = self.expect(self.root.get("/v1/events?type=FormatRaised"))["items"]
         self.assertEqual((format_of(self.server), raised["data"]["format"]), (6, 6))
 

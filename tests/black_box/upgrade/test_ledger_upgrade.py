@@ -29,7 +29,7 @@ class Upgrade(TerminalCase):
         bound = self.admin(["*"], resource={"kind": "workspace", "id": "system"})
         for key in bound, self.admin(["cluster:write"]):
             self.problem(self.server.client(key.token).post(*UPGRADE), 403)
-        for body in {}, {"format": 4}, {"format": 7}:
+        for body in {}, {"format": 4}, {"format": 8}:
             self.blames(self.root.post(UPGRADE[0], body), "/format")
         self.assertEqual(events(self.root, "FormatRaised,SettingsStated"), [])
         operator = self.admin(["*"])
@@ -74,7 +74,7 @@ class NewLedger(TerminalCase):
     def test_init_takes_the_format_that_it_is_given(self):
         self.assertEqual(self.one("ledger", "upgrade")["sinceSeq"], 1)
         data = self.server.directory / "plain"
-        for flags in ("0",), ("7",), ("5", "--recover"):
+        for flags in ("0",), ("8",), ("5", "--recover"):
             self.cli("init", "--data", data, "--format", *flags, status=78)
         held = {"KEYLEDGER_FORMAT_MAX": "4"}
         self.cli("init", "--data", data, "--format", "5", environment=held, status=78)
@@ -159,7 +159,7 @@ class Fleet(ClusterCase):
         self.assertEqual(self.expect(root.post(*UPGRADE), 409)["rule"], "upgrade_unfinished")
         node.arguments = [*usual, "--trusted-proxies", "127.0.0.2/32"]
         node.restart()
-        eventually(lambda: last_reads(6) and node.is_ready(), 20)
+        eventually(lambda: last_reads(7) and node.is_ready(), 20)
         group = make_group(leader, "edges", [self.workspace(leader)])
         edge = LightEdge(leader, group, "--trusted-proxies", "127.0.0.3/32")
         self.addCleanup(edge.close)

@@ -30,6 +30,18 @@ TEST_CASE("ranges are within those that hold all their addresses") {
     CHECK_FALSE(is_within(ranges_named({"192.0.2.1"}), ranges_named({"::/0"})));
 }
 
+TEST_CASE("a quota with more overage is not within another") {
+    const auto quota = [](CalendarUnit unit, std::uint64_t overage) {
+        return QuotaLimit{.limit = 0, .window = {}, .unit = unit, .overage = overage};
+    };
+    const QuotaLimit bound = quota(CalendarUnit::month, 80);
+    CHECK(is_within(bound, bound));
+    CHECK_FALSE(is_within(quota(CalendarUnit::month, 81), bound));
+    CHECK_FALSE(is_within(quota(CalendarUnit::day, 3), bound));
+    CHECK(is_within(quota(CalendarUnit::day, unlimited_overage),
+                    quota(CalendarUnit::month, unlimited_overage)));
+}
+
 TEST_CASE("a rate limit is within another if it allows no more in any window of the other") {
     const std::uint32_t limit = GENERATE(range(1U, 7U));
     const int seconds = GENERATE(1, 2, 3, 6, 12);

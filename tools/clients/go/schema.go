@@ -47,15 +47,17 @@ type RateLimit struct {
 }
 
 type QuotaState struct {
-	Limit     int64      `json:"limit"`
-	Window    string     `json:"window,omitempty"`
-	TimeZone  string     `json:"timeZone,omitempty"`
-	Anchor    any        `json:"anchor,omitempty"`
-	Remaining int64      `json:"remaining"`
-	ResetsAt  *time.Time `json:"resetsAt,omitempty"`
-	Credits   int64      `json:"credits,omitempty"`
-	Overdraft int64      `json:"overdraft,omitempty"`
-	Lease     bool       `json:"lease,omitempty"`
+	Limit       int64      `json:"limit"`
+	Window      string     `json:"window,omitempty"`
+	TimeZone    string     `json:"timeZone,omitempty"`
+	Anchor      any        `json:"anchor,omitempty"`
+	Remaining   int64      `json:"remaining"`
+	ResetsAt    *time.Time `json:"resetsAt,omitempty"`
+	Credits     int64      `json:"credits,omitempty"`
+	Overdraft   int64      `json:"overdraft,omitempty"`
+	Overage     any        `json:"overage,omitempty"`
+	OverageUsed int64      `json:"overageUsed,omitempty"`
+	Lease       bool       `json:"lease,omitempty"`
 }
 
 type CustomerQuotaPatch struct {
@@ -64,6 +66,7 @@ type CustomerQuotaPatch struct {
 	TimeZone  string `json:"timeZone,omitempty"`
 	Anchor    any    `json:"anchor,omitempty"`
 	Overdraft *int64 `json:"overdraft,omitempty"`
+	Overage   any    `json:"overage,omitempty"`
 	Lease     bool   `json:"lease,omitempty"`
 }
 
@@ -118,6 +121,7 @@ type LimitsInForce struct {
 type QuotaShare struct {
 	Used      int64  `json:"used"`
 	Total     int64  `json:"total"`
+	Included  int64  `json:"included,omitempty"`
 	Percent   int64  `json:"percent"`
 	LimitName string `json:"limitName,omitempty"`
 }
@@ -159,6 +163,7 @@ type CheckedCustomer struct {
 	Owner    string         `json:"owner,omitempty"`
 	Plan     string         `json:"plan,omitempty"`
 	Metadata map[string]any `json:"metadata,omitempty"`
+	Quota    *QuotaState    `json:"quota,omitempty"`
 }
 
 type DerivedToken struct {
@@ -230,6 +235,7 @@ type Quota struct {
 	TimeZone  string `json:"timeZone,omitempty"`
 	Anchor    any    `json:"anchor,omitempty"`
 	Overdraft *int64 `json:"overdraft,omitempty"`
+	Overage   any    `json:"overage,omitempty"`
 	Lease     bool   `json:"lease,omitempty"`
 }
 

@@ -186,6 +186,8 @@ func (r *jsonReader) quota(v *QuotaState) {
 			v.Credits = r.int()
 		case "overdraft":
 			v.Overdraft = r.int()
+		case "overageUsed":
+			v.OverageUsed = r.int()
 		case "lease":
 			v.Lease = r.bool()
 		default:

@@ -31,8 +31,10 @@ std::string flag_at(const CommandLine& line, std::string_view place) {
     if (place == "/quota/timeZone" && line.has("time-zone")) return "--time-zone";
     if (place == "/quota/anchor" && line.has("anchor")) return "--anchor";
     if (place == "/quota/overdraft" && line.has("overdraft")) return "--overdraft";
+    if (place == "/quota/overage" && line.has("overage")) return "--overage";
     if (name == "quota" && !line.has("quota")) flag = line.has("anchor") ? "anchor" : "time-zone";
     if (name == "quota" && !line.has(flag)) flag = "overdraft";
+    if (name == "quota" && !line.has(flag)) flag = "overage";
     if (name == "quota" && !line.has(flag)) flag = "quota-lease";
     if (!line.has(flag)) return std::string(place);
     return "--" + flag + (name == bare ? "" : " (" + std::string(place) + ")");
@@ -57,9 +59,11 @@ std::string said_by_flags(const CommandLine& line, std::string text) {
     if (const std::size_t found = text.find(choice); found != text.npos)
         text.replace(found, choice.size(), "--revoke or --keep");
     // Only the server knows whether there is a quota already.
-    const std::size_t lacking = text.find("--overdraft (/quota/limit)");
-    if (lacking != text.npos && !line.has("file"))
-        text.replace(lacking, text.npos, "--overdraft: needs a quota, such as --quota 10000/month");
+    for (const std::string flag : {"--overdraft", "--overage"}) {
+        const std::size_t lacking = text.find(flag + " (/quota/limit)");
+        if (lacking != text.npos && !line.has("file"))
+            text.replace(lacking, text.npos, flag + ": needs a quota, such as --quota 10000/month");
+    }
     return text;
 }
 

@@ -31,10 +31,12 @@ void add(JsonValue& object, std::string_view member, JsonValue value) {
     }
 }
 
-// A new limit keeps the overdraft, zone and anchor from --like or --file, as a PATCH would.
+// A new limit keeps the overage, overdraft, zone and anchor from --like or --file, as a PATCH
+// would.
 void keep_quota_parts(JsonValue& quota, const JsonValue& earlier) {
     if (quota.kind != JsonKind::object) return;
-    if (const JsonValue* units = earlier.find("overdraft")) add(quota, "overdraft", *units);
+    for (const std::string_view name : {"overage", "overdraft"})
+        if (const JsonValue* units = earlier.find(name)) add(quota, name, *units);
     const std::string window = text_at(quota, "window");
     if (!parse_calendar_unit(window)) return;
     if (const JsonValue* zone = earlier.find("timeZone")) add(quota, "timeZone", *zone);
@@ -200,10 +202,24 @@ void RequestBody::quota() {
         else if (!text->empty())
             return refuse("--" + flag, "needs a quota, such as --quota 10000/month");
     }
+    overage(changed);
     overdraft(changed);
     keep_quota_lease(changed, earlier);
     quota_lease(changed);
     if (!changed.items.empty()) set("quota", std::move(changed));
+}
+
+void RequestBody::overage(JsonValue& quota) {
+    const std::optional<std::string> text = line_.value("overage");
+    if (!text) return;
+    const auto units = written_limit_part("overage", *text, quota);
+    if (!units)
+        refuse("--overage", "must be like 5000 or unlimited, not " + log_value(*text) + ", which " +
+                                units.error());
+    else if (quota.kind == JsonKind::object)
+        add(quota, "overage", *units);
+    else if (!text->empty())
+        refuse("--overage", "needs a quota, such as --quota 10000/month");
 }
 
 void RequestBody::overdraft(JsonValue& quota) {

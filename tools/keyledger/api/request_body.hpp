@@ -42,7 +42,7 @@ public:
     void limit(const std::string& flag, std::string_view member);     // N[/WINDOW]
     void resource(const std::string& flag, std::string_view member);  // KIND/ID
     void truth(const std::string& flag, std::string_view member);     // of a switch
-    void quota();    // --quota, --time-zone, --anchor, --overdraft and --quota-lease
+    void quota();    // --quota, --time-zone, --anchor, --overage, --overdraft and --quota-lease
     void remarks();  // --reason and --force, where the command has them
     // Reads the flag of each field of a key.
     void key_settings();
@@ -68,6 +68,7 @@ public:
     std::string text() const { return to_json(value_); }
 
 private:
+    void overage(JsonValue& quota);
     void overdraft(JsonValue& quota);
     void named_limits();
     void quota_lease(JsonValue& quota);

@@ -98,7 +98,7 @@ std::string quota_cause_text(const JsonValue& quota) {
     const JsonValue* const cap = quota.find("overageCap");
     if (!cap) return "the customer's quota " + name + " has nothing left";
     return "the customer's own cap allows an overage of only " + cell_text(cap) +
-           " on the quota " + name;
+           (quota.find("limitName") ? " on the quota " + name : "");
 }
 
 // Without a meter, the explained check may pass while all of the client's real checks get 429. The

@@ -73,7 +73,8 @@ private:
         each_item(target, [&](const JsonValue& plan) {
             has_plans = true;
             const JsonValue* const quota = plan.find("quota");
-            if (quota && quota->find("limit") && number_at(*quota, "overdraft").value_or(0) == 0)
+            if (quota && quota->find("limit") && number_at(*quota, "overdraft").value_or(0) == 0 &&
+                text_at(*quota, "overage") != "unlimited")
                 exact_plan = text_at(plan, "slug");
         });
         if (accepts_any_owner && has_plans)

@@ -72,6 +72,8 @@ inline constexpr CommandFlag named_limit_flag = repeatable(
 constexpr CommandFlag cost_flag(std::string_view help) {
     return {.name = "cost", .value = "NUMBER", .help = help, .is_needed = true, .unless = "meter"};
 }
+inline constexpr CommandFlag overage_flag = {
+    "overage", "N|unlimited", "Units that a customer may use beyond the quota, to be billed [0]"};
 inline constexpr CommandFlag overdraft_flag = {
     "overdraft", "N|N%", "Units of the quota that each node may allow without asking [0]"};
 inline constexpr CommandFlag quota_lease_flag = {

@@ -20,16 +20,34 @@ constexpr CommandFlag scopes =
 constexpr CommandFlag if_match = {"if-match", "REVISION",
                                   "Proceed only if the plan is still at this revision"};
 
-constexpr CommandFlag create_flags[] = {workspace,        name,           rate,
-                                        key_rate,         quota,          time_zone_flag,
-                                        anchor_flag,      overdraft_flag, quota_lease_flag,
-                                        named_limit_flag, scopes,         fields_file_flag};
+constexpr CommandFlag create_flags[] = {workspace,
+                                        name,
+                                        rate,
+                                        key_rate,
+                                        quota,
+                                        time_zone_flag,
+                                        anchor_flag,
+                                        overage_flag,
+                                        overdraft_flag,
+                                        quota_lease_flag,
+                                        named_limit_flag,
+                                        scopes,
+                                        fields_file_flag};
 constexpr CommandFlag list_flags[] = {workspace};
 constexpr CommandFlag get_flags[] = {workspace, as_of_flag};
-constexpr CommandFlag update_flags[] = {workspace,        name,           rate,
-                                        key_rate,         quota,          time_zone_flag,
-                                        anchor_flag,      overdraft_flag, quota_lease_flag,
-                                        named_limit_flag, scopes,         fields_file_flag,
+constexpr CommandFlag update_flags[] = {workspace,
+                                        name,
+                                        rate,
+                                        key_rate,
+                                        quota,
+                                        time_zone_flag,
+                                        anchor_flag,
+                                        overage_flag,
+                                        overdraft_flag,
+                                        quota_lease_flag,
+                                        named_limit_flag,
+                                        scopes,
+                                        fields_file_flag,
                                         if_match};
 constexpr CommandFlag delete_flags[] = {
     workspace, {"yes", "", "Skip the confirmation; required without a terminal"}, if_match};
@@ -40,8 +58,8 @@ constexpr CommandRow rows[] = {
      .summary = "Create a plan: limits for many keys or accounts",
      .about =
          "Give it to a key or an account with --plan. Each has its own counters.\n"
-         "A plan with named limits is only for customers. Each needs kind, meter, limit and "
-         "window.\n"
+         "A plan with overage or named limits is only for customers.\n"
+         "Each named limit needs kind, meter, limit and window.\n"
          "A rate can add per=key and except=METER+METER, and a quota overage, overdraft, timeZone\n"
          "and anchor: --named-limit daily:kind=quota,meter=emails,limit=100,window=day\n",
      .example =

@@ -88,7 +88,7 @@ Result<JsonValue, std::string> enter(const Settings& settings, const ClusterDoor
         const bool is_too_old = answer.body.find("node_too_old") != std::string::npos;
         return cluster.join + " refused to add this node: " + std::to_string(answer.status) + " " +
                answer.body +
-               (is_too_old ? "; a new cluster takes the newest format, unless its first node has "
+               (is_too_old ? "; a new cluster takes format 6, unless its first node has "
                              "`init --format` or format_max"
                            : "") +
                (was_removed ? "; delete " + settings.data + "/ledger.joining to join as a new node"

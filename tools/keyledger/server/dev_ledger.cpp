@@ -75,8 +75,9 @@ MadeDevLedger make_dev_ledger(std::vector<WorkspaceDocument> workspaces,
     const bool moves_early = std::ranges::any_of(workspaces, [](const WorkspaceDocument& profile) {
         return format_of(WorkspaceCreated{profile}) >= audit_trail_format;
     });
-    const FirstFormat format{.number = moves_early ? format_max : ledger_format_oldest,
-                             .is_open = !moves_early};
+    const FirstFormat format{
+        .number = moves_early ? std::min(format_max, ledger_format_initial) : ledger_format_oldest,
+        .is_open = !moves_early};
     MadeLedger made = make_ledger(name, "", workspaces, {}, begin, format);
     if (made.root && data) {
         const auto filled =

@@ -87,10 +87,11 @@ std::string_view edge_name_problem(std::string_view text) {
 }
 
 std::string_view first_format_problem(std::string_view text) {
-    static_assert(ledger_format_newest == 6, "the texts of the setting `format` name it");
+    static_assert(ledger_format_newest == 7 && ledger_format_initial == 6,
+                  "the texts of the setting `format` name it");
     const std::uint64_t format = decimal_number(text).value_or(0);
     const bool is_known = format >= ledger_format_oldest && format <= ledger_format_newest;
-    return is_known ? "" : "must be a whole number from 1 to 6";
+    return is_known ? "" : "must be a whole number from 1 to 7";
 }
 
 Field path(std::string& value) {
@@ -174,9 +175,9 @@ const SettingRow settings[] = {
      }},
     {"format", init, flag, "N",
      "Create a ledger that versions with this format can read, until it uses a newer feature; by "
-     "default, the first start takes the newest format that format_max allows",
+     "default, the first start takes format 6, or a lower format_max",
      [](Settings& s) -> Field {
-         return TextField{s.format, "a whole number from 1 to 6", first_format_problem};
+         return TextField{s.format, "a whole number from 1 to 7", first_format_problem};
      }},
     {"recover", init, flag, "",
      "Create another root key for an existing ledger, recorded as an event; the server may be "

@@ -54,6 +54,8 @@ class QuotaState(TypedDict):
     resetsAt: str | None
     credits: NotRequired[int]
     overdraft: NotRequired[int]
+    overage: NotRequired[int | str | None]
+    overageUsed: NotRequired[int]
     lease: NotRequired[bool]
 
 
@@ -63,6 +65,7 @@ class CustomerQuotaPatch(TypedDict):
     timeZone: NotRequired[str | None]
     anchor: NotRequired[int | str | None]
     overdraft: NotRequired[int | None]
+    overage: NotRequired[int | str | None]
     lease: NotRequired[bool | None]
 
 
@@ -125,6 +128,7 @@ class LimitsInForce(TypedDict):
 class QuotaShare(TypedDict):
     used: int
     total: int
+    included: NotRequired[int]
     percent: int
     limitName: NotRequired[str]
 
@@ -166,6 +170,7 @@ class CheckedCustomer(TypedDict):
     owner: str | None
     plan: str | None
     metadata: NotRequired[dict[str, Any] | None]
+    quota: NotRequired[QuotaState]
 
 
 class DerivedToken(TypedDict):
@@ -237,6 +242,7 @@ class Quota(TypedDict):
     timeZone: NotRequired[str | None]
     anchor: NotRequired[int | str | None]
     overdraft: NotRequired[int | None]
+    overage: NotRequired[int | str | None]
     lease: NotRequired[bool | None]
 
 
@@ -822,6 +828,7 @@ class QuotaPatch(TypedDict):
     timeZone: NotRequired[str | None]
     anchor: NotRequired[int | str | None]
     overdraft: NotRequired[int | None]
+    overage: NotRequired[int | str | None]
     lease: NotRequired[bool | None]
 
 

@@ -34,6 +34,7 @@ export type CheckedCustomer = {
 	owner: string | null;
 	plan: string | null;
 	metadata?: Metadata | null;
+	quota?: QuotaState;
 };
 export type ClaimRules = {
 	[key: string]: unknown;
@@ -129,6 +130,7 @@ export type CustomerQuotaPatch = {
 	timeZone?: TimeZone;
 	anchor?: Anchor;
 	overdraft?: Overdraft;
+	overage?: Overage;
 	lease?: boolean | null;
 };
 export type CustomerStatementQuery = {
@@ -512,6 +514,7 @@ export type Quota = {
 	timeZone?: TimeZone;
 	anchor?: Anchor;
 	overdraft?: Overdraft;
+	overage?: Overage;
 	lease?: boolean | null;
 };
 export type QuotaPatch = {
@@ -520,11 +523,13 @@ export type QuotaPatch = {
 	timeZone?: TimeZone;
 	anchor?: Anchor;
 	overdraft?: Overdraft;
+	overage?: Overage;
 	lease?: boolean | null;
 };
 export type QuotaShare = {
 	used: number;
 	total: number;
+	included?: number;
 	percent: number;
 	limitName?: string;
 };
@@ -537,6 +542,8 @@ export type QuotaState = {
 	resetsAt: TimeOrNull;
 	credits?: number;
 	overdraft?: number;
+	overage?: Overage;
+	overageUsed?: number;
 	lease?: boolean;
 };
 export type QuotaWindow = string;

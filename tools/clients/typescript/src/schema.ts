@@ -36,6 +36,7 @@ export type CheckedCustomer = {
   owner: string | null;
   plan: string | null;
   metadata?: Metadata | null;
+  quota?: QuotaState;
 };
 export type ClaimRules = {
   [key: string]: unknown;
@@ -131,6 +132,7 @@ export type CustomerQuotaPatch = {
   timeZone?: TimeZone;
   anchor?: Anchor;
   overdraft?: Overdraft;
+  overage?: Overage;
   lease?: boolean | null;
 };
 export type CustomerStatementQuery = {
@@ -546,6 +548,7 @@ export type Quota = {
   timeZone?: TimeZone;
   anchor?: Anchor;
   overdraft?: Overdraft;
+  overage?: Overage;
   lease?: boolean | null;
 };
 export type QuotaPatch = {
@@ -554,11 +557,13 @@ export type QuotaPatch = {
   timeZone?: TimeZone;
   anchor?: Anchor;
   overdraft?: Overdraft;
+  overage?: Overage;
   lease?: boolean | null;
 };
 export type QuotaShare = {
   used: number;
   total: number;
+  included?: number;
   percent: number;
   limitName?: string;
 };
@@ -571,6 +576,8 @@ export type QuotaState = {
   resetsAt: TimeOrNull;
   credits?: number;
   overdraft?: number;
+  overage?: Overage;
+  overageUsed?: number;
   lease?: boolean;
 };
 export type QuotaWindow = string;
