@@ -153,6 +153,8 @@ add_library(ledger STATIC
     rules/statement_sums.cpp
     policy/terms.cpp
     policy/recount.cpp
+    policy/payments.cpp
+    policy/former_limits.cpp
     policy/settlement.cpp
     policy/terms_span.cpp
     policy/customer_meters.cpp

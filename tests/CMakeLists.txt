@@ -136,11 +136,14 @@ if(KEYLEDGER_TESTS)
         metering/metering_model_test.cpp
         metering/model_calendar.cpp
         metering/proved_sums_test.cpp
+        metering/quota_kinds_test.cpp
         metering/steps.cpp
         metering/stored_split_test.cpp
         metering/units_reading_test.cpp
-        metering/unit_model.cpp)
-    target_link_libraries(metering_tests PRIVATE test_support Boost::json Catch2::Catch2WithMain)
+        metering/unit_model.cpp
+        metering/worked_month_test.cpp)
+    target_link_libraries(metering_tests PRIVATE
+        project_root test_support Boost::json Catch2::Catch2WithMain)
     add_test_files(metering_tests)
 
     add_executable(proof_tests

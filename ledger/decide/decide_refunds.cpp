@@ -204,11 +204,6 @@ Decision refund_customer(const Circumstances& given, const KeyState& key, const 
     return settled_refund(given, customer, settlement, std::move(rows), std::move(own));
 }
 
-// The row that has a check begins no earlier.
-Timestamp earliest_row_of(Timestamp check) {
-    return check - check.time_since_epoch() % std::chrono::minutes(15);
-}
-
 // If another refund has taken the check's units, or the leader's clock is ahead, the newest of the
 // span count. Returns false if only other terms have enough.
 bool find_units_of_check(Settlement& settlement, const std::string& environment,
@@ -290,7 +285,7 @@ Result<UseRow> taken_back_row(const Circumstances& given, const KeyState& payer,
     // that was set after the check counts it only if it is a customer's.
     if (!check.is_recorded && window >= use.quota_window && row.refunded < counted &&
         (was_customer_at(payer, check.time) ||
-         given.state.history().quota_at(payer.id, check.time)) &&
+         given.state.history().terms_since(payer.id, check.time).front().quota) &&
         !is_billed_since_change(given, payer, units, check))
         return Rejection{Refusal::check_not_recorded};
     extend_refund(row, units);

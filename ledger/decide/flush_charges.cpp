@@ -4,6 +4,7 @@
 #include "ledger/policy/billing.hpp"
 #include "ledger/policy/customer_calendar.hpp"
 #include "ledger/policy/customer_meters.hpp"
+#include "ledger/policy/former_limits.hpp"
 #include "ledger/policy/spending.hpp"
 
 #include <algorithm>
@@ -242,10 +243,15 @@ private:
     void charge_account(const KeyState& account, Bills bills, AccountRows& rows) {
         const auto& quota = account.quota();
         if (!quota && !account.is_customer()) return;
+        const bool may_have_changed =
+            account.is_customer() && is_after_a_check(std::max(account.seq, account.plan.seq));
         // A change between two rows may have ended a billing period.
-        const bool may_merge = !account.is_customer() || bills.size() == 1 ||
-                               (!is_after_a_check(std::max(account.seq, account.plan.seq)) &&
-                                std::ranges::none_of(account.named_limits(), ends_within_minutes));
+        const bool may_merge =
+            !may_have_changed && std::ranges::none_of(account.named_limits(), ends_within_minutes);
+        std::optional<FormerLimits> changed;
+        if (may_have_changed && (quota || !account.named_limits().empty()))
+            changed.emplace(given_, account, bills.front().time);
+        FormerLimits* const former = changed ? &*changed : nullptr;
         KeyUse use = given_.state.use(account.id);
         rows.begin(account.id, use);
         CustomerMeters meters(given_, account, use, [this](const QuotaLimit& one, Timestamp time) {
@@ -266,16 +272,17 @@ private:
             row.used_at = checks.used_at;
             row.overdrawn = true;
             const std::int64_t credits = use.credits;
-            if (quota && account.is_customer() && row.cost > 0 && is_after_a_check(account.seq))
-                take_after_change(account, *quota, checks.overdrawn, use, row);
-            else if (takes_units)
-                take(account, *quota, use, row);
+            // Checks from before a change count in the new quota, even if there was none then. If
+            // there was one, and they aren't overdrawn, a lease has paid for them.
+            std::uint64_t beyond_limit = 0;
+            if (takes_units || (quota && former && row.cost > 0 && !former->quota_at(row.first)))
+                beyond_limit = take(account, *quota, use, row, former);
             if (account.is_customer())
                 row.billed = {
                     .environment = *bill.environment, .checks = checks.count, .units = checks.cost};
             if (row.billed && given_.state.formats().agreed >= split_format) {
-                state_split(*row.billed, row.beyond_limit, credits);
-                spend_meters(account, bill, meters, row);
+                state_split(*row.billed, beyond_limit, credits);
+                meters.spend(checks, row.cost == 0 && is_free(account, bill), row, former);
                 if (checks.is_of_removed_day()) {
                     row.used_at = row.first;
                     row.last = given_.now;
@@ -300,34 +307,10 @@ private:
         for (UseRow& row : further) rows.add(std::move(row));
     }
 
-    void spend_meters(const KeyState& customer, const Bill& bill, CustomerMeters& meters,
-                      UseRow& row) {
-        const auto workspace = [&] { return given_.state.workspace(customer.workspace); };
-        const Environment* environment =
-            row.cost == 0 ? find_environment(workspace()->document, *bill.environment) : nullptr;
-        const bool is_free = environment && environment->is_free;
-        std::optional<std::string> plan;
-        if (!customer.named_limits().empty() && is_after_a_check(customer.seq))
-            plan = given_.state.history().plan_before_next(customer.id, bill.time);
-        if (!plan) return meters.spend(*bill.checks, is_free, row);
-        KeyState then = customer;
-        then.settings.plan = *plan;
-        resolve_plan(then, workspace()->plans);
-        meters.spend(*bill.checks, is_free, row, &then);
-    }
-
-    // Checks from before a change of plan count in the new quota, even if the old plan had none.
-    // But what the old limit covered is no excess, and takes no credits.
-    void take_after_change(const KeyState& payer, QuotaLimit quota, bool is_overdrawn, KeyUse& use,
-                           UseRow& row) {
-        const std::optional<QuotaLimit> then = given_.state.history().quota_at(row.key, row.first);
-        if (then && !is_overdrawn) return;  // a lease has paid
-        const bool has_ended = then && has_same_windows(*then, quota) && quota.is_calendar() &&
-                               ends_.after(quota, row.first) <= given_.now;
-        const std::uint64_t limit = then ? then->limit : quota_limit_max;
-        quota.limit = has_ended ? limit : std::max(limit, quota.limit);
-        if (then) quota.overage = std::max(then->overage, quota.overage);
-        take(payer, quota, use, row);
+    bool is_free(const KeyState& customer, const Bill& bill) const {
+        const WorkspaceDocument& workspace = given_.state.workspace(customer.workspace)->document;
+        const Environment* environment = find_environment(workspace, *bill.environment);
+        return environment && environment->is_free;
     }
 
     // An account's row that seems to be of an earlier window may be of one that has joined the
@@ -346,21 +329,36 @@ private:
                       : window_of_check(quota, use, row.first, calendar_of(given_, payer, quota));
     }
 
-    void take(const KeyState& payer, const QuotaLimit& quota, KeyUse& use, UseRow& row) {
+    // Returns the units that no limit pays.
+    std::uint64_t take(const KeyState& payer, const QuotaLimit& quota, KeyUse& use, UseRow& row,
+                       FormerLimits* former = nullptr) {
         row.charged = true;
         row.window = window_of_check(quota, use, row.first,
                                      [&](Timestamp time) { return ends_.after(quota, time); });
         follow_joined_window(quota, use, row);
-        const auto [remaining, credits] = balance_in_window(quota, use, row.window);
-        const auto beyond = [&](std::int64_t units) {
-            const auto covered = static_cast<std::uint64_t>(std::max<std::int64_t>(units, 0));
-            return row.cost - std::min(row.cost, covered);
-        };
-        row.beyond_limit = beyond(remaining - credits);
-        row.excess = beyond(QuotaStanding{.balance = remaining}.room(
-            capped_overage(quota.overage, payer.settings.overage_caps, cost_meter)));
+        const std::int64_t credits = balance_in_window(quota, use, row.window).credits;
+        const std::uint64_t counted = spent_in_window(use, row.window);
+        const std::optional<LateUnits> late =
+            former ? former->take(cost_meter, row.cost, row.first, quota, counted) : std::nullopt;
+        const std::uint64_t room = late ? late->included : less_or_zero(quota.limit, counted);
+        const std::uint64_t beyond_limit = less_or_zero(row.cost, room);
+        const std::uint64_t unpaid = less_or_zero(beyond_limit, credits_of(use));
+        // A debt that a change would have ended counts as usage of the present window.
+        const bool has_ended = late && late->has_horizon && row.window >= use.quota_window;
+        row.beyond_limit = beyond_limit - (has_ended ? unpaid : 0);
+        // Excess is what even the allowed overage doesn't cover. A later debt takes nothing from a
+        // former limit.
+        const QuotaLimit* then = former ? former->quota_at(row.first) : nullptr;
+        const std::int64_t allowed =
+            QuotaStanding{.balance = static_cast<std::int64_t>(room) + credits}.room(
+                capped_overage(std::max(quota.overage, then ? then->overage : 0),
+                               payer.settings.overage_caps, cost_meter));
+        row.excess =
+            less_or_zero(row.cost, static_cast<std::uint64_t>(std::max<std::int64_t>(allowed, 0)));
+        if (late) row.excess = std::min(row.excess, unpaid);
         take_overdrawn_units(use, row.window, row.cost, row.beyond_limit);
         if (credits > 0) state_spent_credits(given_, payer, credits, use.credits, row);
+        return beyond_limit;
     }
 
     const Circumstances& given_;

@@ -10,8 +10,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
-#include <tuple>
 #include <utility>
 
 namespace keyledger { inline namespace ledger {
@@ -26,49 +24,14 @@ void add_to_count(std::uint64_t& count, std::integral auto units) {
     count = static_cast<std::uint64_t>(std::clamp<std::int64_t>(sum, 0, credits_max));
 }
 
-// Many changes become one for each stretch of time that statements and buckets tell apart.
-class LotChanges {
-public:
-    LotChanges(std::span<const Timestamp> cuts, const UnitsAnswer& found, Timestamp now)
-        : cuts_(cuts.begin(), cuts.end()) {
-        using namespace std::chrono;
-        cuts_.insert({Timestamp{}, floor<hours>(now), floor<minutes>(now)});
-        for (const QuotaChange& change : found.changes) cuts_.insert(change.time);
-    }
-
-    // Refunds the units, unless they `become` paid in another way.
-    void add(const Lot& lot, std::uint64_t units, std::optional<Paid> become) {
-        // A few keep their own times, so that a late report can't come between their units.
-        constexpr std::size_t single_changes_max = 32;
-        Timestamp start = lot.last;
-        if (all.size() >= single_changes_max)
-            start = std::max<Timestamp>(std::chrono::floor<std::chrono::days>(start),
-                                        *std::prev(cuts_.upper_bound(start)));
-        // A change concerns the newest units up to its time, so a merged one would pay all of them.
-        const bool pays_part = become && units < lot.units;
-        const auto [place, is_new] =
-            places_.try_emplace({start, lot.environment, become, pays_part}, all.size());
-        if (is_new) all.push_back({lot.environment});
-        PaidUnits& change = all[place->second];
-        change.used_at = std::max(change.used_at, lot.last);
-        paid_part(change, lot.paid) -= static_cast<std::int64_t>(units);
-        if (become) paid_part(change, *become) += static_cast<std::int64_t>(units);
-    }
-
-    std::vector<PaidUnits> all;
-
-private:
-    std::set<Timestamp> cuts_;
-    std::map<std::tuple<Timestamp, std::string, std::optional<Paid>, bool>, std::size_t> places_;
-};
-
 UnitsQuestion overage_since(const KeyId& customer, Timestamp since) {
     UnitsQuestion question{.key = customer, .since = since, .asked = UnitsAsked::lots};
     question.filter.paid = Paid::overage;
     return question;
 }
 
-// The debt of a `quota` whose place a named one takes.
+// The debt of a `quota` whose place a named one takes, which becomes its open overage. After an
+// edit of a large plan, the balance has dropped that debt by now, so the history must tell.
 std::uint64_t debt_of_replaced_quota(const Circumstances& given, const KeyState& before) {
     const KeyUse use = given.state.use(before.id);
     if (const auto& quota = before.quota())
@@ -82,7 +45,7 @@ std::uint64_t debt_of_replaced_quota(const Circumstances& given, const KeyState&
     return overage_left_by(given, before, *last.before, last.time);
 }
 
-// PlanKeeper settles those that don't fit.
+// Adds as many of an edited plan's customers as one command can settle. PlanKeeper does the rest.
 void add_plan_customers(const Circumstances& given, const std::string& workspace,
                         const PlanSet& set, std::map<KeyId, KeyState>& customers) {
     if (set.action != PlanAction::changed ||
@@ -100,7 +63,7 @@ void add_plan_customers(const Circumstances& given, const std::string& workspace
     });
 }
 
-// As the events leave them.
+// The customers whose terms or credits the events change, with the settings that these leave.
 std::map<KeyId, KeyState> customers_to_settle(const Circumstances& given,
                                               std::span<const Draft> events) {
     constexpr std::uint32_t terms =
@@ -157,7 +120,7 @@ Timestamp CustomerMeters::start_at(const QuotaLimit& quota, Timestamp time) cons
     return quota_window_start(quota, time, calendar(quota));
 }
 
-// Past units are on the statements of the calendar from before this decision.
+// This decision may change the billing calendar, but past units are on the former one's statements.
 Timestamp CustomerMeters::period_start(Timestamp time) const {
     const KeyState& before = *given_.state.key(customer_.id);
     return window_start(given_, before, billing_calendar(before), time);
@@ -182,7 +145,8 @@ UnitsAnswer CustomerMeters::ask(std::string_view meter, UnitsQuestion question) 
     return given_.state.history().units(question);
 }
 
-// The first is the start of the previous billing period.
+// The starts that no lot may span, since its units are treated differently on each side: those of
+// the previous billing period, of the running one, and of each window.
 std::vector<Timestamp> CustomerMeters::cuts_of(const Open& meter) const {
     const Timestamp period = period_start(given_.now);
     std::vector cuts{period_start(period - Duration(1)), period};
@@ -197,6 +161,8 @@ bool CustomerMeters::follows(std::string_view meter) const {
            std::ranges::any_of(limits_on(customer_.named_limits(), meter), &NamedLimit::is_quota);
 }
 
+// The quota's count in the current window. A new calendar is recounted from the history. It keeps
+// the former main quota's open overage, as far as that lies inside the new window.
 MeterCount CustomerMeters::current_count(const NamedLimit& quota) const {
     const MeterBalance* before = use_.meters.find(quota.meter);
     const MeterCount* kept = before ? before->find(quota.counter) : nullptr;
@@ -223,7 +189,8 @@ MeterCount CustomerMeters::current_count(const NamedLimit& quota) const {
             count.from_credits = inside.from_credits;
             count.overage = std::min(count.overage, inside.unpaid);
         }
-        // Otherwise a detour through another plan would give the customer their cap a second time.
+        // It also reopens the overage of the running billing period. Otherwise a detour through
+        // another plan would give the customer their cap a second time.
         if (quota.is_main && !inside.is_unread && count.overage < inside.unpaid) {
             const Timestamp since = std::max(start, period_start(given_.now));
             // `unpaid` also has all `cost` from before format 6, and what an adoption has carried.
@@ -258,6 +225,8 @@ CustomerMeters::Open& CustomerMeters::open(std::string_view meter) {
     return opened;
 }
 
+// For a late report: what an ended window holds against the limit. The count remembers the newest
+// such window, and older ones are read from the history.
 std::uint64_t& CustomerMeters::spent_in_ended(Open& meter, std::int64_t window, Timestamp time) {
     MeterCount& main = *meter.main();
     if (window > main.ended_window) {
@@ -279,51 +248,54 @@ std::uint64_t& CustomerMeters::spent_in_ended(Open& meter, std::int64_t window, 
 }
 
 MeterUse CustomerMeters::take(std::string_view name, std::uint64_t units, Timestamp time,
-                              const KeyState* then) {
+                              FormerLimits* former) {
     MeterUse use{std::string(name), static_cast<std::int64_t>(units)};
     if (units == 0) return use;
     Open& meter = open(name);
-    // Overage that is `owed` has the first claim, although its payment may still be to come.
-    const auto split = [&](std::uint64_t room, std::uint64_t owed) {
-        const std::uint64_t beyond = less_or_zero(units, less_or_zero(room, owed));
-        const std::uint64_t credits = less_or_zero(meter.balance.credits, less_or_zero(owed, room));
-        use.from_credits = static_cast<std::int64_t>(std::min(beyond, credits));
-        use.overage = static_cast<std::int64_t>(beyond) - use.from_credits;
-        add_to_count(meter.balance.credits, -use.from_credits);
-    };
     for (std::size_t i = 0; i < meter.quotas.size(); ++i) {
         MeterCount& count = meter.balance.counts[i];
         const QuotaLimit& quota = meter.quotas[i]->allowance;
         const std::int64_t window =
             time < given_.now ? window_at(quota, count, time) : count.window;
-        if (count.is_main && window == count.window) {
-            split(less_or_zero(quota.limit, count.spent()), count.overage);
-            add_to_count(count.from_credits, use.from_credits);
-            add_to_count(count.overage, use.overage);
-        } else if (count.is_main) {
-            const NamedLimit* main = then ? main_quota_on(*then, name) : meter.quotas[i];
-            std::uint64_t& spent = spent_in_ended(meter, window, time);
-            split(main ? less_or_zero(main->allowance.limit, spent) : units, 0);
-            add_to_count(spent, use.units - use.from_credits);
+        const bool is_current = window == count.window;
+        if (count.is_main) {
+            std::uint64_t* const ended =
+                is_current ? nullptr : &spent_in_ended(meter, window, time);
+            const std::uint64_t spent = ended ? *ended : count.spent();
+            // After an edit of a plan, overage may still await its payment. It has the first claim.
+            std::uint64_t room = less_or_zero(quota.limit, spent);
+            const Cover claimed = cover_of(ended ? 0 : count.overage, room, meter.balance.credits);
+            room -= claimed.by_limit;
+            const auto late = former ? former->take(name, units, time, quota, spent) : std::nullopt;
+            const Cover cover = cover_of(units, late ? late->included : room,
+                                         meter.balance.credits - claimed.by_credits);
+            use.from_credits = static_cast<std::int64_t>(cover.by_credits);
+            use.overage = static_cast<std::int64_t>(units - cover.total());
+            meter.balance.credits -= cover.by_credits;
+            if (ended) add_to_count(*ended, units - cover.by_credits);
+            if (is_current) add_to_count(count.from_credits, cover.by_credits);
+            // Only late overage can fit into the room, which then closes it, as in pay().
+            const std::uint64_t unpaid = less_or_zero(units - cover.by_credits, room);
+            if (is_current) add_to_count(count.overage, std::min(units - cover.total(), unpaid));
         }
-        if (window == count.window) add_to_count(count.used, units);
+        if (is_current) add_to_count(count.used, units);
     }
     return use;
 }
 
-void CustomerMeters::spend(const UseRow& of_key, bool is_free, UseRow& own, const KeyState* then) {
+void CustomerMeters::spend(const UseRow& of_key, bool is_free, UseRow& own, FormerLimits* former) {
     const Timestamp time = of_key.first;
     if (time < customer_.settings.customer_since) return;
     const bool is_charge = of_key.count == 0;
     SmallList<MeterUse, 1> uses;
     for (const MeterUse& used : of_key.meters->uses) {
         if (is_built_in_meter(used.meter)) continue;
-        uses.push_back(take(used.meter, static_cast<std::uint64_t>(used.units), time, then));
+        uses.push_back(take(used.meter, static_cast<std::uint64_t>(used.units), time, former));
         if (is_charge) open(used.meter).is_shown = true;
     }
     const bool has_balances = !use_.meters.empty() || !customer_.named_limits().empty();
     if (has_balances && follows(cost_meter)) {
-        const MeterUse paid = take(cost_meter, of_key.cost, time, then);
+        const MeterUse paid = take(cost_meter, of_key.cost, time, former);
         own.billed->from_credits += paid.from_credits;
         own.billed->overage += paid.overage;
         if (is_charge) open(cost_meter).is_shown = true;
@@ -331,31 +303,56 @@ void CustomerMeters::spend(const UseRow& of_key, bool is_free, UseRow& own, cons
     const std::uint64_t checks = is_free ? 0 : std::min(of_key.spent, of_key.count);
     if (checks < of_key.count) own.meters.edit().uncounted_checks = of_key.count - checks;
     if (checks > 0 && has_balances && follows(checks_meter)) {
-        MeterUse use = take(checks_meter, checks, time, then);
+        MeterUse use = take(checks_meter, checks, time, former);
         if (open(checks_meter).main()) uses.push_back(std::move(use));
         if (uses.size() > 1) std::ranges::sort(uses.as_vector(), {}, &MeterUse::meter);
     }
     if (!uses.empty()) own.meters.edit().uses = std::move(uses);
 }
 
-void CustomerMeters::take_back(Open& meter, const PaidUnits& refunded) {
-    meter.changes.push_back(refunded);
-    for (std::size_t i = 0; i < meter.quotas.size(); ++i) {
-        MeterCount& count = meter.balance.counts[i];
-        const bool is_inside = refunded.used_at >= start_at(meter.quotas[i]->allowance, given_.now);
-        if (is_inside) add_to_count(count.used, refunded.total());
-        if (is_inside && count.is_main) {
-            add_to_count(count.from_credits, refunded.from_credits);
-            add_to_count(count.overage, refunded.overage);
-            // The callers return those of the last two periods, but a window can be longer.
-            if (refunded.from_credits != 0 && refunded.used_at < cuts_of(meter).front())
-                add_to_count(meter.balance.credits, -refunded.from_credits);
-        } else if (count.is_main) {
-            count.forget_ended();
-        }
-    }
+// With the changes of this decision.
+UnitsAnswer CustomerMeters::lots_of(const Open& meter, const UnitsQuestion& question) const {
+    UnitsAnswer found = ask(meter.balance.meter, question);
+    for (const UnitChange& change : meter.changes) found.lots.change(change.units);
+    return found;
 }
 
+void CustomerMeters::add_changes(Open& meter, std::span<const UnitChange> changes,
+                                 std::span<const QuotaChange> terms) {
+    for (UnitChange& change : merge_changes(changes, cuts_of(meter), terms, given_.now))
+        meter.changes.push_back(std::move(change));
+}
+
+// Takes the refunds off the counts. The room that this frees pays open overage, and then takes over
+// from the credits that were spent from `since` on.
+void CustomerMeters::take_back(Open& meter, std::vector<UnitChange> refunds, Timestamp since) {
+    const std::uint64_t spent = meter.main() ? meter.main()->spent() : 0;
+    UnitsQuestion credited{.key = {}, .since = since, .enough = 0, .asked = UnitsAsked::lots};
+    for (UnitChange& refund : refunds) {
+        const PaidUnits& units = meter.changes.emplace_back(std::move(refund)).units;
+        credited.enough += static_cast<std::uint64_t>(-units.total());
+        for (std::size_t i = 0; i < meter.quotas.size(); ++i) {
+            MeterCount& count = meter.balance.counts[i];
+            if (units.used_at < start_at(meter.quotas[i]->allowance, given_.now)) {
+                if (count.is_main) count.forget_ended();
+                continue;
+            }
+            add_to_count(count.used, units.total());
+            if (!count.is_main) continue;
+            add_to_count(count.from_credits, units.from_credits);
+            add_to_count(count.overage, units.overage);
+            // The callers return the credits of the last two periods, but a window can be longer.
+            if (units.from_credits != 0 && units.used_at < cuts_of(meter).front())
+                add_to_count(meter.balance.credits, -units.from_credits);
+        }
+    }
+    pay(meter);
+    if (meter.main() && since != Timestamp::max())
+        return_credits(meter, less_or_zero(spent, meter.main()->spent()), std::move(credited));
+}
+
+// Lots don't say which check they belong to, so a receipt takes the newest up to its check's time.
+// If these are too few, others of the same billing period, windows and terms stand in for them.
 std::uint64_t CustomerMeters::refund(std::string_view name, std::uint64_t units,
                                      const std::optional<ShownCheck>& check) {
     if (!follows(name)) return 0;
@@ -385,7 +382,15 @@ std::uint64_t CustomerMeters::refund(std::string_view name, std::uint64_t units,
         check && may_read_ ? terms_span_of(given_, customer_, {.time = check->time}) : TermsSpan{};
     if (check && !check->is_recorded) question.since = std::max(question.since, span.first);
     question.filter.until = std::min(question.filter.until, span.last);
-    UnitsAnswer found = ask(name, question);
+    UnitsAnswer found;
+    if (check) {
+        UnitsQuestion own = question;
+        own.since = std::max(own.since, earliest_row_of(check->time));
+        own.filter.until = std::min(own.filter.until, check->time);
+        found = ask(name, own);
+        if (found.units == units) question = std::move(own);
+    }
+    if (found.units < units) found = ask(name, question);
     // A receipt has its node's time, and the leader may have counted across a window's end.
     if (check && !check->is_recorded && !found.is_unread && found.units < units) {
         constexpr std::chrono::seconds skew(2);
@@ -396,70 +401,57 @@ std::uint64_t CustomerMeters::refund(std::string_view name, std::uint64_t units,
         question.cuts.push_back(check->time + skew + Duration(1));
         found = ask(name, question);
     }
-    LotChanges changes(question.cuts, found, given_.now);
-    std::uint64_t left = units;
-    for (auto lot = found.lots.all().rbegin(); lot != found.lots.all().rend() && left > 0; ++lot) {
-        if (!question.filter.matches(*lot)) continue;
-        changes.add(*lot, std::min(left, lot->units), std::nullopt);
-        left = less_or_zero(left, lot->units);
-    }
-    const std::uint64_t spent = meter.main() ? meter.main()->spent() : 0;
-    for (const PaidUnits& change : changes.all) {
+    std::vector<UnitChange> refunds =
+        merge_changes(change_newest(found.lots, question.filter, units), question.cuts,
+                      found.changes, given_.now);
+    for (const UnitChange& refund : refunds) {
         // Without a quota, `checks` is on a statement only for what an earlier quota has billed.
-        if (name == checks_meter && !meter.main() && change.from_plan != 0) return 0;
-        take_back(meter, change);
-        if (change.used_at >= question.cuts.front())
-            add_to_count(meter.balance.credits, -change.from_credits);
+        if (name == checks_meter && !meter.main() && refund.units.from_plan != 0) return 0;
+        if (refund.units.used_at >= question.cuts.front())
+            add_to_count(meter.balance.credits, -refund.units.from_credits);
     }
-    pay(meter);
-    if (meter.main() && span.last != Timestamp::max())
-        return_credits(meter, less_or_zero(spent, meter.main()->spent()), span.last + Duration(1));
-    return units - left;
+    // Without a receipt, it has taken the newest units, so no credits were spent after them.
+    take_back(meter, std::move(refunds), check ? check->time : Timestamp::max());
+    return found.lots.sum(question.filter, units);
 }
 
-// A refund of an earlier plan's units has `freed` some of the limit. That pays for the newest units
-// that took credits since then, which they wouldn't have needed without the refunded check.
-void CustomerMeters::return_credits(Open& meter, std::uint64_t freed, Timestamp since) {
+void CustomerMeters::return_credits(Open& meter, std::uint64_t freed, UnitsQuestion question) {
     MeterCount& main = *meter.main();
     const QuotaLimit& quota = meter.quotas[0]->allowance;
-    const std::uint64_t units =
+    const std::uint64_t most =
         std::min({freed, main.from_credits, less_or_zero(quota.limit, main.spent())});
-    if (units == 0 || main.awaits_recount) return;
-    UnitsQuestion question{.key = {},
-                           .since = std::max(since, start_at(quota, given_.now)),
-                           .enough = units,
-                           .asked = UnitsAsked::lots};
+    if (most == 0 || main.awaits_recount) return;
+    question.since = std::max(question.since, start_at(quota, given_.now));
     question.filter.paid = Paid::credits;
     question.cuts = cuts_of(meter);
-    const UnitsAnswer found = ask(meter.balance.meter, question);
-    LotChanges changes(question.cuts, found, given_.now);
-    std::uint64_t left = units;
-    for (auto lot = found.lots.all().rbegin(); lot != found.lots.all().rend() && left > 0; ++lot) {
-        if (!question.filter.matches(*lot)) continue;
-        changes.add(*lot, std::min(left, lot->units), Paid::plan);
-        left = less_or_zero(left, lot->units);
-    }
-    meter.changes.insert(meter.changes.end(), changes.all.begin(), changes.all.end());
-    main.from_credits -= units - left;
-    add_to_count(meter.balance.credits, units - left);
+    const UnitsAnswer found = lots_of(meter, question);
+    const std::uint64_t units = found.lots.sum(question.filter, most);
+    add_changes(meter, change_newest(found.lots, question.filter, units, Paid::plan),
+                found.changes);
+    main.from_credits -= units;
+    add_to_count(meter.balance.credits, units);
 }
 
 void CustomerMeters::follow_refund(std::span<const Draft> events) {
     if (!follows(cost_meter)) return;
     Open& meter = open(cost_meter);
     meter.is_shown = true;
+    std::vector<UnitChange> refunds;
+    Timestamp freed_since = Timestamp::max();
     for (const Draft& event : events) {
         const auto* recounted = std::get_if<QuotaRecounted>(&event.body);
         if (recounted && recounted->of_key == customer_.id)
             meter.balance.credits = recounted->credits;
         const auto* used = std::get_if<KeysUsed>(&event.body);
         if (!used) continue;
-        for (const UseRow& row : used->rows)
-            if (row.billed && !is_trade(*row.billed) && paid_units_of(row).total() < 0)
-                take_back(meter, paid_units_of(row));
+        for (const UseRow& row : used->rows) {
+            if (!row.billed || is_trade(*row.billed) || paid_units_of(row).total() >= 0) continue;
+            if (refunds.emplace_back(UnitChange{paid_units_of(row)}).units.from_plan < 0)
+                freed_since = std::min(freed_since, row.used_at);
+        }
     }
-    meter.changes_stated = meter.changes.size();
-    pay(meter);
+    meter.changes_stated = meter.changes.size() + refunds.size();
+    take_back(meter, std::move(refunds), freed_since);
 }
 
 void CustomerMeters::credit(std::string_view meter, std::int64_t units) {
@@ -473,45 +465,28 @@ void CustomerMeters::pay(Open& meter) {
     MeterCount* main = meter.main();
     if (!main || main->awaits_recount) return;
     const QuotaLimit& quota = meter.quotas[0]->allowance;
-    const std::uint64_t owed = main->overage,
-                        from_plan = std::min(owed, less_or_zero(quota.limit, main->spent())),
-                        payable = std::min(owed, from_plan + meter.balance.credits);
-    if (payable == 0) return;
+    const Cover cover =
+        cover_of(main->overage, less_or_zero(quota.limit, main->spent()), meter.balance.credits);
+    if (cover.total() == 0) return;
     UnitsQuestion question = overage_since(customer_.id, start_at(quota, given_.now));
     question.cuts = cuts_of(meter);
-    std::vector<PaidUnits> payments;
-    for (std::size_t cuts = 0; std::exchange(cuts, question.cuts.size()) < question.cuts.size();) {
-        UnitsAnswer found = ask(meter.balance.meter, question);
-        for (const PaidUnits& change : meter.changes) found.lots.change(change);
-        LotChanges changes(question.cuts, found, given_.now);
-        std::uint64_t closed = less_or_zero(found.lots.sum(question.filter, UINT64_MAX), owed);
-        std::uint64_t paid = 0;
-        const Timestamp period = running_period_start(found.changes);
-        for (Lot lot : found.lots.all()) {
-            if (!question.filter.matches(lot)) continue;
-            const std::uint64_t skipped = std::min(closed, lot.units);
-            closed -= skipped;
-            lot.units -= skipped;
-            while (lot.units > 0 && paid < payable) {
-                const bool has_room = paid < from_plan;
-                const auto units = std::min(lot.units, (has_room ? from_plan : payable) - paid);
-                // The limit closes the overage of an ended period, but doesn't waive it.
-                if (!has_room || lot.first >= period)
-                    changes.add(lot, units, has_room ? Paid::plan : Paid::credits);
-                paid += units;
-                lot.units -= units;
-                // A payment that ends inside a bucket needs the time of each unit there.
-                const Timestamp cut = lot.first + Duration(1);
-                if (lot.units > 0 && cut <= lot.last && std::ranges::count(question.cuts, cut) == 0)
-                    question.cuts.push_back(cut);
-            }
-        }
-        payments = std::move(changes.all);
-    }
-    meter.changes.insert(meter.changes.end(), payments.begin(), payments.end());
-    main->overage -= payable;
-    main->from_credits += payable - from_plan;
-    meter.balance.credits -= payable - from_plan;
+    UnitsAnswer found;
+    std::vector<UnitChange> payments;
+    do {
+        found = lots_of(meter, question);
+        payments = pay_oldest(newest_lots(found.lots, question.filter, main->overage),
+                              main->overage, cover);
+    } while (cut_partly_paid_sums(payments, question.cuts));
+    // Room closes the overage of an ended period without paying it. The units then count against
+    // the limit, and stay on their statement.
+    const Timestamp period = running_period_start(found.changes);
+    std::erase_if(payments, [period](const UnitChange& payment) {
+        return payment.units.from_plan > 0 && payment.first < period;
+    });
+    add_changes(meter, payments, found.changes);
+    main->overage -= cover.total();
+    main->from_credits += cover.by_credits;
+    meter.balance.credits -= cover.by_credits;
 }
 
 void CustomerMeters::open_built_in() {
@@ -521,7 +496,8 @@ void CustomerMeters::open_built_in() {
 
 std::vector<UseRow> CustomerMeters::state(UseRow* own, std::size_t own_rows) {
     if (!own && open_.empty()) return {};
-    // After the first row, only a balance can say that they are unused.
+    // Any row may count on the built-in meters. From the customer's first row on, a missing balance
+    // would therefore mean "unknown" instead of "unused", and cause a recount.
     if (use_.total == 0) open_built_in();
     std::vector<UseRow> rows;
     std::vector<MeterBalance> balances;
@@ -539,7 +515,8 @@ std::vector<UseRow> CustomerMeters::state(UseRow* own, std::size_t own_rows) {
     };
     for (auto& [name, meter] : open_) {
         const auto changes = std::span(meter.changes).subspan(meter.changes_stated);
-        for (const PaidUnits& one : changes) {
+        for (const UnitChange& change : changes) {
+            const PaidUnits& one = change.units;
             if (name != cost_meter) {
                 append(&RowMeters::uses, changes_of_row_max,
                        MeterUse{name, one.total(), 0, one.from_credits, one.overage, one.used_at});
@@ -552,7 +529,8 @@ std::vector<UseRow> CustomerMeters::state(UseRow* own, std::size_t own_rows) {
             row.billed->overage = one.overage;
         }
         if (name == cost_meter && !meter.main()) meter.balance.credits = 0;
-        // A Settlement's event comes after `own`, and states credits that may be outdated.
+        // A Settlement's QuotaRecounted follows `own`, with the credits from before this meter's
+        // payments. So a row after that event must state the balance again.
         if (meter.changes_stated > 0 && meter.main() &&
             (!changes.empty() || meter.balance.credits != credits_of(use_)))
             add_row().meters.edit().balances.push_back(meter.balance);

@@ -1,7 +1,21 @@
 #pragma once
 // Changes the balances of one customer's meters during one decision, and states them in rows.
+// payments.hpp has the terms and the arithmetic.
+//
+// A meter's *balance* has its credits, and a *count* of the current window for each calendar of its
+// named quotas. The quota with the longest window is the *main* one. Only its count tells apart how
+// the units were paid, and knows the *open* overage, which can still be paid. The other quotas only
+// deny. A *recount* fills a new calendar's count from the history.
+//
+// Only the leader does this work. Its rows state each new balance, and the other nodes copy it.
+//
+// A customer has 100 emails a day, 3,000 a month, and 20 credits. After 3,030 emails, 40 of them
+// today, the daily count is {used 40}, and the monthly one {used 3,030, from_credits 20, overage
+// 10}. A new limit of 5,000 pays the 10: one row states that payment, and the count with overage 0.
 
 #include "ledger/policy/circumstances.hpp"
+#include "ledger/policy/former_limits.hpp"
+#include "ledger/policy/payments.hpp"
 #include "ledger/rules/meter_quota.hpp"
 
 #include <cstdint>
@@ -28,9 +42,9 @@ public:
     void read_nothing() { may_read_ = false; }
 
     // Counts the checks or the charge of a key's row, and states how they are paid in the
-    // customer's `own` row. Rows come in the order of their time. `then` is the customer before
-    // their next plan, if that has started since.
-    void spend(const UseRow& of_key, bool is_free, UseRow& own, const KeyState* then = nullptr);
+    // customer's `own` row. Rows come in the order of their time. `former` is null unless the
+    // customer's terms may have changed since.
+    void spend(const UseRow& of_key, bool is_free, UseRow& own, FormerLimits* former = nullptr);
     // Takes back up to that many of the newest units, or of those in the windows, period and terms
     // of a check, and returns how many.
     std::uint64_t refund(std::string_view name, std::uint64_t units,
@@ -52,7 +66,7 @@ private:
     struct Open {
         MeterBalance balance{};
         SmallList<const NamedLimit*, 2> quotas{};  // one for each count; a main one is the first
-        std::vector<PaidUnits> changes{};          // refunds and payments
+        std::vector<UnitChange> changes{};         // refunds and payments
         std::size_t changes_stated = 0;            // by a Settlement
         std::map<std::int64_t, std::uint64_t> spent_earlier{};  // by window, as `ended_spent`
         bool is_shown = false;  // the answer needs it, even if it is unchanged
@@ -71,11 +85,14 @@ private:
     Timestamp running_period_start(std::span<const QuotaChange> changes) const;
     UnitsAnswer ask(std::string_view meter, UnitsQuestion question) const;
     std::vector<Timestamp> cuts_of(const Open& meter) const;
-    MeterUse take(std::string_view name, std::uint64_t units, Timestamp time, const KeyState* then);
+    MeterUse take(std::string_view name, std::uint64_t units, Timestamp time, FormerLimits* former);
     std::uint64_t& spent_in_ended(Open& meter, std::int64_t window, Timestamp time);
-    void take_back(Open& meter, const PaidUnits& refunded);
+    UnitsAnswer lots_of(const Open& meter, const UnitsQuestion& question) const;
+    void add_changes(Open& meter, std::span<const UnitChange> changes,
+                     std::span<const QuotaChange> terms);
+    void take_back(Open& meter, std::vector<UnitChange> refunds, Timestamp since);
     void pay(Open& meter);
-    void return_credits(Open& meter, std::uint64_t freed, Timestamp since);
+    void return_credits(Open& meter, std::uint64_t freed, UnitsQuestion question);
 
     const Circumstances& given_;
     const KeyState& customer_;

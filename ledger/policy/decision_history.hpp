@@ -12,6 +12,14 @@
 
 namespace keyledger { inline namespace ledger {
 
+// A payer's quotas and billing calendar from some time on.
+struct PastTerms {
+    Timestamp from{};
+    std::optional<QuotaLimit> quota{};
+    std::vector<NamedLimit> named_limits{};  // as in KeyState::named_limits()
+    QuotaLimit billing{};                    // as billing_calendar()
+};
+
 class DecisionHistory {
 public:
     DecisionHistory() = default;
@@ -23,12 +31,8 @@ public:
     virtual std::uint64_t seq_at(Timestamp time) const = 0;
     // The account that the key had then.
     virtual std::optional<KeyId> account_at(const KeyId& id, Timestamp time) const = 0;
-    // Likewise its quota, without regard to changes of its plan's terms.
-    virtual std::optional<QuotaLimit> quota_at(const KeyId& id, Timestamp time) const = 0;
-    // The plan that a customer's next plan has replaced since that time, if one has.
-    virtual std::optional<std::string> plan_before_next(const KeyId&, Timestamp) const {
-        return {};
-    }
+    // Its terms at that time, and then those after each change of itself or its plan.
+    virtual std::vector<PastTerms> terms_since(const KeyId& id, Timestamp time) const = 0;
     // See projections/history/running_period.hpp.
     virtual std::optional<Timestamp> joined_start(const KeyId& id, Timestamp boundary) const = 0;
     // The events of the key's stream, oldest first; nothing if one is unreadable.

@@ -10,7 +10,7 @@
 #include <chrono>
 #include <map>
 #include <set>
-#include <tuple>
+#include <span>
 #include <utility>
 
 namespace keyledger { inline namespace ledger {
@@ -58,8 +58,8 @@ LotList Settlement::ask(const LotFilter& filter, std::uint64_t enough, Timestamp
                                                        .asked = UnitsAsked::lots,
                                                        .filter = filter,
                                                        .cuts = cuts_});
-    // A trade or a late report can put a second environment into a bucket that was read whole,
-    // which hides their order.
+    // A trade or a late report can put a second environment into the time of a sum, which doesn't
+    // say whose units are newer. A cut inside the sum makes the next reading take it apart.
     const std::size_t cuts = cuts_.size();
     const Lot* bucket = nullptr;
     for (const Lot& lot : answer.lots.all()) {
@@ -71,7 +71,7 @@ LotList Settlement::ask(const LotFilter& filter, std::uint64_t enough, Timestamp
     }
     if (cuts_.size() > cuts) return ask(filter, enough, since);
     quota_changes_ = std::move(answer.changes);
-    for (const Change& made : changes_) answer.lots.change(made.units);
+    for (const UnitChange& made : changes_) answer.lots.change(made.units);
     return std::move(answer.lots);
 }
 
@@ -82,8 +82,9 @@ std::uint64_t Settlement::find(LotFilter filter, std::uint64_t enough, Timestamp
     return found_.sum(filter_, enough);
 }
 
-// An exact check has overage only under a named quota, which may have paid it since. Its credits
-// may have gone back with another refund.
+// The row says how the check was paid, which saves a reading. But overage may have been paid since,
+// and under a named quota, this balance doesn't say whether another refund has returned the
+// credits.
 void Settlement::find(const UseRow& charged) {
     const BilledUse& bill = *charged.billed;
     if (bill.overage > 0 || !named_starts_.empty()) {
@@ -100,7 +101,9 @@ void Settlement::find(const UseRow& charged) {
     found_.add({charged.first, charged.first, bill.environment, Paid::credits, credits});
 }
 
-// Whether a debt from the lot's time would have passed to a quota without a window, and stayed.
+// Whether overage of the lot's time is still owed to a quota without a window. This follows such a
+// debt through the changes since: it runs until its window ends or its quota is removed, rests
+// while another quota stands in for the one without a window, and runs again when that returns.
 bool Settlement::is_of_lasting_quota(const Lot& lot) const {
     bool runs = true, rests = false;
     const auto follow = [&](const QuotaChange& one) {
@@ -122,7 +125,7 @@ bool Settlement::is_of_lasting_quota(const Lot& lot) const {
 LotList Settlement::units_of_debt(std::uint64_t debt, bool lasts, Timestamp until) {
     const LotList lots =
         ask({.paid = Paid::overage}, quota_limit_max, lasts ? Timestamp{} : window_start_);
-    // A debt may have ended with an earlier window, so no bucket may span the start of the next.
+    // A debt may have ended with an earlier window, so no lot may span the start of the next.
     const std::size_t cuts = cuts_.size();
     const auto cut_at_start = [&](const std::optional<QuotaLimit>& quota, Timestamp time) {
         if (!lasts || !quota) return;
@@ -152,96 +155,63 @@ LotList Settlement::units_of_debt(std::uint64_t debt, bool lasts, Timestamp unti
     return owed;
 }
 
-LotList& Settlement::owed() {
-    if (!owed_) owed_ = units_of_debt(debt_of(use_), never_resets(quota_));
-    return *owed_;
+LotList Settlement::owed() {
+    return units_of_debt(debt_of(use_), never_resets(quota_));
 }
 
-// A payment that ends inside a bucket needs the time of each unit there. Whole buckets don't.
-void Settlement::cut_debt_after(std::uint64_t paid) {
-    std::uint64_t left = debt_of(use_) - paid;
-    const std::vector<Lot>& lots = owed().all();
-    auto lot = lots.rbegin();
-    for (; lot != lots.rend() && lot->units <= left; ++lot) left -= lot->units;
-    if (lot == lots.rend() || left == 0) return;
-    const Timestamp cut = lot->first + Duration(1);
-    if (cut > lot->last || std::ranges::count(cuts_, cut) > 0) return;
-    cuts_.push_back(cut);
-    owed_.reset();
-    cut_debt_after(paid);
-}
-
-LotList& Settlement::credited() {
-    if (!credited_) credited_ = ask({.paid = Paid::credits}, enough_, window_start_);
-    return *credited_;
-}
-
-// Refunds the lot, unless it `becomes` paid in another way.
-void Settlement::change(const Lot& lot, std::optional<Paid> becomes) {
-    const auto units = static_cast<std::int64_t>(lot.units);
-    Change made{.units = {lot.environment, lot.last}};
-    paid_part(made.units, lot.paid) -= units;
-    if (becomes)
-        paid_part(made.units, *becomes) += units;
-    else
-        made.units.used_at = std::min(lot.last, filter_.until);
+// Refunds the lot. Units from before format 6 have no environment, and come off the named one.
+void Settlement::take(const Lot& lot) {
+    UnitChange refund = change_of(lot);
+    refund.units.used_at = std::min(lot.last, filter_.until);
     if (lot.paid == Paid::unstated) {
-        made.units.environment = named_;
-        made.has_split = lot.last <= payer_.settings.customer_since;
-        found_.remove({.paid = lot.paid, .until = lot.first}, lot.units);
-        if (named_lots_) named_lots_->remove({.paid = lot.paid, .until = lot.first}, lot.units);
-    } else {
-        found_.change(made.units);
-        if (credited_) credited_->change(made.units);
-        if (named_lots_) named_lots_->change(made.units);
+        refund.units.environment = named_;
+        refund.has_split = lot.last <= payer_.settings.customer_since;
     }
-    if (becomes != lot.paid) changes_.push_back(std::move(made));
+    for (LotList* lots : {&found_, named_lots_ ? &*named_lots_ : nullptr}) {
+        if (lots && lot.paid == Paid::unstated)
+            lots->remove({.paid = lot.paid, .until = lot.first}, lot.units);
+        else if (lots)
+            lots->change(refund.units);
+    }
+    changes_.push_back(std::move(refund));
 }
 
-// The newest unit that was paid like this takes over the payment of the refunded one.
-void Settlement::pass_payment(Lot& refunded, LotList& heirs, Paid paid) {
-    const Lot* newest = heirs.newest({.paid = paid});
-    if (!newest) return;
-    Lot heir = *newest;
-    refunded.units = heir.units = std::min(heir.units, refunded.units);
-    if (paid == Paid::overage) heirs.remove({}, heir.units);
-    change(heir, refunded.paid);
-}
-
-// How many of the lot's units the window's debt stands for.
-std::uint64_t Settlement::owed_part(const Lot& lot) {
-    if (!is_counting_ || debt_of(use_) == 0) return 0;
-    return owed().sum({lot.environment, lot.paid, lot.last}, lot.units, lot.first);
-}
-
-// Gives the window its debt back first, then its credits, and then its count. `lot` shrinks to the
-// units that take the same way.
-void Settlement::restore(Lot& lot, UseRow& row) {
-    const std::uint64_t debt = debt_of(use_), beyond = debt > 0 ? debt : credits_spent_of(use_);
-    if (beyond == 0 && lot.paid == Paid::credits) {
+// Takes a lot of the current window off the balance, and returns how many of its units that had.
+std::uint64_t Settlement::uncount(const Lot& lot) {
+    if (lot.paid == Paid::credits) {
+        const std::uint64_t spent = std::min(lot.units, credits_spent_of(use_));
+        use_.beyond_limit -= spent;
         returned_credits_ += lot.units;
-        return;
+        return spent;
     }
-    if (beyond > 0) lot.units = std::min(lot.units, beyond);
-    if (debt > 0 && lot.paid != Paid::unstated) {
-        if (const std::uint64_t own = owed_part(lot); own > 0) {
-            lot.units = own;
-            owed().remove({lot.environment, lot.paid, lot.last}, own);
-        } else {
-            pass_payment(lot, owed(), Paid::overage);
-        }
-    } else if (beyond > 0 && lot.paid != Paid::unstated && lot.paid != Paid::credits) {
-        pass_payment(lot, credited(), Paid::credits);
-    }
-    const auto room = static_cast<std::uint64_t>(credits_max - use_.credits);
-    const auto units =
-        static_cast<std::uint32_t>(std::min(lot.units, beyond > 0 ? room : use_.quota_spent));
-    refund_units(use_, units, beyond > 0 ? units : 0);
-    row.refunded += units;
-    if (beyond > 0) row.recredited += units;
+    // Overage that isn't owed any more is in the count. Nothing says how units from before format 6
+    // were paid, so they undo the debt first, then the credits, and then the count.
+    std::uint64_t beyond = lot.paid == Paid::plan ? 0 : debt_of(use_);
+    if (lot.paid == Paid::unstated) beyond += credits_spent_of(use_);
+    beyond = std::min({beyond, lot.units, static_cast<std::uint64_t>(credits_max - use_.credits)});
+    const std::uint64_t counted = std::min(lot.units - beyond, use_.quota_spent);
+    refund_units(use_, beyond + counted, beyond);
+    if (counted > 0) freed_since_ = std::min(freed_since_, lot.first);
+    return beyond + counted;
 }
 
-// Refunding any unit from then on, up to the lot, leaves the same balance and the same cost.
+// Credits that were spent before the refunded units had nothing to do with them, and stay spent.
+void Settlement::return_credits(std::uint64_t freed) {
+    if (freed == 0) return;
+    const std::uint64_t most =
+        std::min({freed, less_or_zero(quota_->limit, use_.quota_spent), credits_spent_of(use_),
+                  static_cast<std::uint64_t>(credits_max - use_.credits)});
+    if (most == 0) return;
+    const LotFilter credited{.paid = Paid::credits};
+    const LotList lots = ask(credited, enough_, std::max(freed_since_, window_start_));
+    const std::uint64_t units = lots.sum(credited, most);
+    for (UnitChange& change : change_newest(lots, credited, units, Paid::plan))
+        changes_.push_back(std::move(change));
+    refund_units(use_, units, units);
+    use_.quota_spent += units;
+}
+
+// The units from then on, up to the lot, are in the same windows and the same billing period.
 Timestamp Settlement::start_of_equals(const Lot& lot) const {
     Timestamp period = period_start_, start{};
     for (const QuotaChange& one : quota_changes_)
@@ -258,13 +228,15 @@ const Lot* Settlement::newest_named() {
     if (!named_lots_) named_lots_ = ask({.environment = named_}, enough_, {});
     const Lot* lot = named_lots_->newest({.environment = named_, .until = named_until_});
     named_until_ = lot ? lot->first : Timestamp::min();
-    // The opening bill says whose these are.
+    // Units from before the owner became a customer have no environment, but the opening bill has
+    // lots for the same units that do.
     const bool is_on_opening_bill =
         lot && lot->paid == Paid::unstated && lot->last <= payer_.settings.customer_since;
     return is_on_opening_bill ? nullptr : lot;
 }
 
-// Gives other environments the named one's newest units, for those that were `taken` from them.
+// A refund to a `live` key may have had to take `test` units, which would leave `test` with the
+// refund and `live` with the bill. So `test` gets as many of the older `live` units in exchange.
 void Settlement::trade(const std::map<std::string, std::uint64_t>& taken) {
     std::set<Timestamp> cuts{Timestamp{}, period_start_};
     for (const QuotaChange& one : quota_changes_) cuts.insert(one.time);
@@ -292,10 +264,12 @@ void Settlement::trade(const std::map<std::string, std::uint64_t>& taken) {
 
 UseRow Settlement::refund(std::uint64_t units, const std::string& named) {
     named_ = named;
-    UseRow row = spending_row(given_, payer_, 0);
-    std::uint64_t refunded = 0;
+    const KeyUse before = use_;
+    std::uint64_t refunded = 0, restored = 0;
     RestingDebt lessened = resting_debt(quota_changes_);
     const std::uint64_t resting = std::exchange(lessened.units, 0);
+    // Old overage lessens a resting debt, unless it belongs to the one that is running.
+    LotList running = resting > 0 && is_counting_ && debt_of(use_) > 0 ? owed() : LotList();
     std::map<std::string, std::uint64_t> of_others;
     const auto is_of_other = [&](const Lot& lot) {
         return !named.empty() && lot.paid != Paid::unstated && lot.environment != named;
@@ -303,33 +277,47 @@ UseRow Settlement::refund(std::uint64_t units, const std::string& named) {
     for (LotFilter rest = filter_; refunded < units && found_.newest(rest) != nullptr;) {
         Lot lot = *found_.newest(rest);
         rest.until = lot.first;
-        // Under a resting debt, it matters to the balance how an older unit was paid.
+        // The named environment's units go first, but not those that a resting debt stands for.
         if (const Lot* own = is_of_other(lot) ? newest_named() : nullptr;
             own && own->paid != Paid::unstated && own->last >= start_of_equals(lot) &&
             (resting == 0 || own->first > lessened.since))
             lot = *own;
         lot.units = std::min(lot.units, units - refunded);
+        const LotFilter alike{lot.environment, lot.paid, lot.last};
+        const std::uint64_t owed_part = running.sum(alike, lot.units, lot.first);
+        if (owed_part > 0) lot.units = owed_part;
         if (lessened.units < resting && lot.paid >= Paid::overage && lot.first <= lessened.since &&
-            owed_part(lot) == 0) {
+            owed_part == 0) {
             lot.units = std::min(lot.units, resting - lessened.units);
             lessened.units += lot.units;
         } else if (is_counting_ && lot.last >= window_start_) {
-            restore(lot, row);
+            restored += uncount(lot);
+            if (lot.paid == Paid::overage)
+                running.remove(owed_part > 0 ? alike : LotFilter{}, lot.units);
         } else if (lot.paid == Paid::credits && lot.last >= previous_start_) {
             returned_credits_ += lot.units;
         }
-        change(lot, std::nullopt);
+        take(lot);
         refunded += lot.units;
         if (is_of_other(lot)) of_others[lot.environment] += lot.units;
         if (lot.last < period_start_) refunded_late_ += lot.units;
     }
     if (lessened.units > 0) notes_.push_back(lessened.refund_row());
-    if (quota_) row.unrestored = static_cast<std::uint32_t>(refunded - row.refunded);
-    row.refunded = static_cast<std::uint32_t>(refunded);
-    pay_debt(returned_credits_);
+    const std::size_t refunds = changes_.size();
+    pay(returned_credits_);
+    return_credits(less_or_zero(before.quota_spent, use_.quota_spent));
+    for (const UnitChange& payment : std::span(changes_).subspan(refunds))
+        if (named_lots_) named_lots_->change(payment.units);
     if (!of_others.empty()) trade(of_others);
-    merge_changes();
+
+    UseRow row = spending_row(given_, payer_, 0);
+    row.refunded = static_cast<std::uint32_t>(refunded);
+    if (quota_) row.unrestored = static_cast<std::uint32_t>(refunded - restored);
+    row.recredited = static_cast<std::uint32_t>(
+        std::min(restored, less_or_zero(debt_of(before) + credits_spent_of(before),
+                                        debt_of(use_) + credits_spent_of(use_))));
     row.billed = {.environment = named, .has_split = true};
+    changes_ = merge_changes(changes_, cuts_, quota_changes_, given_.now);
     if (changes_.empty()) return row;
     state(changes_.front(), row);
     changes_.erase(changes_.begin());
@@ -337,67 +325,29 @@ UseRow Settlement::refund(std::uint64_t units, const std::string& named) {
 }
 
 void Settlement::pay_debt(std::uint64_t credits) {
+    pay(credits);
+    changes_ = merge_changes(changes_, cuts_, quota_changes_, given_.now);
+}
+
+void Settlement::pay(std::uint64_t credits) {
     // A debt that has ended with its window must not eat into the credits.
     if (!is_counting_ && credits > 0) refund_units(use_, debt_of(use_), debt_of(use_));
     const std::uint64_t debt = is_counting_ ? debt_of(use_) : 0;
-    const std::uint64_t from_plan =
-        debt > 0 ? std::min(debt, less_or_zero(quota_->limit, use_.quota_spent)) : 0;
-    const std::uint64_t payable = std::min(debt, from_plan + credits);
-    if (payable > from_plan && !payer_.is_customer())
-        notes_.emplace_back().credits_spent = static_cast<std::int64_t>(payable - from_plan);
-    if (payable > 0 && payer_.is_customer()) {
-        cut_debt_after(from_plan);
-        cut_debt_after(payable);
-        // The oldest part may be from before format 6, and then has no lots.
-        std::uint64_t paid = debt - owed().sum({}, debt);
-        for (Lot lot : owed().all()) {
-            for (std::uint64_t left = lot.units; left > 0 && paid < payable; left -= lot.units) {
-                const bool has_room = paid < from_plan;
-                lot.units = std::min(left, (has_room ? from_plan : payable) - paid);
-                change(lot, has_room ? Paid::plan : Paid::credits);
-                paid += lot.units;
-            }
-        }
+    const Cover cover =
+        cover_of(debt, debt > 0 ? less_or_zero(quota_->limit, use_.quota_spent) : 0, credits);
+    if (cover.by_credits > 0 && !payer_.is_customer())
+        notes_.emplace_back().credits_spent = static_cast<std::int64_t>(cover.by_credits);
+    if (cover.total() > 0 && payer_.is_customer()) {
+        std::vector<UnitChange> payments = pay_oldest(owed(), debt, cover);
+        while (cut_partly_paid_sums(payments, cuts_)) payments = pay_oldest(owed(), debt, cover);
+        changes_.insert(changes_.end(), payments.begin(), payments.end());
     }
-    refund_units(use_, from_plan, from_plan);
-    use_.quota_spent += from_plan;
+    refund_units(use_, cover.by_limit, cover.by_limit);
+    use_.quota_spent += cover.by_limit;
     use_.credits = std::min(use_.credits + static_cast<std::int64_t>(credits), credits_max);
 }
 
-// Many changes become one for each stretch of time that statements and buckets tell apart.
-void Settlement::merge_changes() {
-    using std::chrono::floor;
-    constexpr std::size_t single_changes_max = 32;
-    std::set<Timestamp> cuts{Timestamp{},
-                             window_start_,
-                             period_start_,
-                             previous_start_,
-                             floor<std::chrono::hours>(given_.now),
-                             floor<std::chrono::minutes>(given_.now)};
-    for (const QuotaChange& one : quota_changes_) cuts.insert(one.time);
-    cuts.insert(named_starts_.begin(), named_starts_.end());
-    // Payments come first, because a unit may be refunded after it has taken one over. Refunds go
-    // from the newest on, so that a statement doesn't take a removed day's units for later ones.
-    // A unit may also go from overage to credits, and from there to the plan.
-    std::map<std::tuple<bool, bool, Duration, std::string, bool>, PaidUnits> merged;
-    for (const auto& [units, has_split] : changes_) {
-        Timestamp start = units.used_at;
-        if (changes_.size() > single_changes_max)
-            start = std::max<Timestamp>(floor<std::chrono::days>(start),
-                                        *std::prev(cuts.upper_bound(start)));
-        const bool is_refund = units.total() != 0;
-        const Duration order = is_refund ? -start.time_since_epoch() : start.time_since_epoch();
-        const bool pays_debt = !is_refund && units.overage < 0;
-        PaidUnits& sum = merged[{is_refund, !pays_debt, order, units.environment, has_split}];
-        sum.environment = units.environment;
-        sum.used_at = std::max(sum.used_at, units.used_at);
-        sum.add(units);
-    }
-    changes_.clear();
-    for (const auto& [group, sum] : merged) changes_.push_back({sum, std::get<4>(group)});
-}
-
-void Settlement::state(const Change& change, UseRow& row) const {
+void Settlement::state(const UnitChange& change, UseRow& row) const {
     const PaidUnits& units = change.units;
     row.used_at = units.used_at;
     row.billed = {.environment = units.environment,
@@ -416,9 +366,8 @@ void Settlement::append_to(std::vector<Draft>& events, const KeyUse& replayed, b
     };
     if (stated(use_) != stated(replayed))
         events.push_back({payer_.workspace, {.kind = StreamKind::uses, .key = {}}, stated(use_)});
-    merge_changes();
     std::vector<UseRow> rows = notes_;
-    for (const Change& made : changes_) state(made, rows.emplace_back());
+    for (const UnitChange& made : changes_) state(made, rows.emplace_back());
     rows.insert(rows.end(), trades_.begin(), trades_.end());
     for (UseRow& row : rows)
         if (quota_) row.balance = quota_balance(*quota_, use_, given_.now);

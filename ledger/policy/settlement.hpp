@@ -1,9 +1,27 @@
 #pragma once
-// Refunds a customer's units and pays their debts, in rows that say which units these are.
-// It needs format 6.
+// Chooses the units of a customer's refund of `cost`, and those that their debt under `quota`
+// stands for. payments.hpp has the terms and the arithmetic. It needs format 6.
+//
+// The balance (KeyUse) is only three numbers: the *count* that the window holds against the limit,
+// the credits that the window has spent, and the credits that are left, or the *debt*. Statements
+// also need the plan and environment of each unit, so this reads the lots from the history. The
+// invariant is that the balance and the lots change by the same amounts. A debt of 10 stands for
+// the window's 10 newest units of overage.
+//
+// A refund has three steps. Take a limit of 100, a check of 30, and then a charge of 100 that took
+// 20 credits and left a debt of 10. The check is refunded:
+//
+//   1. Its units leave the count, the spent credits or the debt, whichever has paid for them.
+//      The count falls to 70.
+//   2. Room and returned credits pay the debt. The count is 80, and the debt 0.
+//   3. The room that is left takes over from credits that were spent after the refunded units.
+//      The count is 100, and 20 credits return.
+//
+// If the limit had been lowered to 50 in between, step 1 would make no room, and nothing would
+// follow. docs/contributing/metering.md works through a whole month.
 
 #include "ledger/policy/circumstances.hpp"
-#include "ledger/rules/units.hpp"
+#include "ledger/policy/payments.hpp"
 
 #include <cstdint>
 #include <map>
@@ -40,7 +58,7 @@ public:
     void find(const UseRow& charged);
     // Refunds up to that many of the units that were found last, and returns the customer's row.
     // `named` is the environment of the key that the refund names, if it names one. Its units
-    // go first, as far as that leaves the same balance and cost.
+    // go before newer ones of the same window and billing period.
     UseRow refund(std::uint64_t units, const std::string& named);
     // Pays the debt from room in the limit, and then from these credits. The rest of them stays.
     void pay_debt(std::uint64_t credits);
@@ -57,25 +75,17 @@ public:
     void append_to(std::vector<Draft>& events, const KeyUse& replayed, bool new_windows = false);
 
 private:
-    struct Change {
-        PaidUnits units;
-        bool has_split = true;
-    };
-
     LotList ask(const LotFilter& filter, std::uint64_t enough, Timestamp since);
-    LotList& owed();
-    void cut_debt_after(std::uint64_t paid);
-    LotList& credited();
+    LotList owed();
     bool is_of_lasting_quota(const Lot& lot) const;
-    std::uint64_t owed_part(const Lot& lot);
     Timestamp start_of_equals(const Lot& lot) const;
     const Lot* newest_named();
     void trade(const std::map<std::string, std::uint64_t>& taken);
-    void restore(Lot& lot, UseRow& row);
-    void pass_payment(Lot& refunded, LotList& heirs, Paid paid);
-    void change(const Lot& lot, std::optional<Paid> becomes);
-    void merge_changes();
-    void state(const Change& change, UseRow& row) const;
+    void take(const Lot& lot);
+    std::uint64_t uncount(const Lot& lot);
+    void pay(std::uint64_t credits);
+    void return_credits(std::uint64_t freed);
+    void state(const UnitChange& change, UseRow& row) const;
 
     const Circumstances& given_;
     const KeyState& payer_;
@@ -91,10 +101,10 @@ private:
     std::string named_;
     std::vector<UseRow> notes_;  // rows that bill nothing
     LotList found_;
-    std::optional<LotList> owed_, credited_;    // in the window; looked up when they are needed
-    std::optional<LotList> named_lots_;         // likewise
+    std::optional<LotList> named_lots_;         // looked up when they are needed
     Timestamp named_until_ = Timestamp::max();  // none of them is left after it
-    std::vector<Change> changes_;
+    Timestamp freed_since_ = Timestamp::max();  // the oldest refunded unit that has left the count
+    std::vector<UnitChange> changes_;
     std::vector<UseRow> trades_;
 };
 

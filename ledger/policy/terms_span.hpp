@@ -6,6 +6,7 @@
 #include "ledger/policy/circumstances.hpp"
 #include "ledger/rules/units.hpp"
 
+#include <chrono>
 #include <optional>
 #include <span>
 
@@ -16,6 +17,11 @@ struct TermsSpan {
 
     bool is_bounded() const { return first != Timestamp{} || last != Timestamp::max(); }
 };
+
+// The row that has a check begins no earlier.
+inline Timestamp earliest_row_of(Timestamp check) {
+    return check - check.time_since_epoch() % std::chrono::minutes(15);
+}
 
 // Whether it is worth asking for the customer's changes.
 bool may_have_changed_terms(const KeyState& customer);

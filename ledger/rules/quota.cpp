@@ -80,10 +80,15 @@ QuotaBalance quota_balance(const QuotaLimit& quota, const KeyUse& use, Timestamp
                                                         : counted_balance(quota, use);
 }
 
+std::uint64_t spent_in_window(const KeyUse& use, std::int64_t window) {
+    if (window == use.quota_window) return use.quota_spent;
+    return window == use.ended.number ? use.ended.spent : 0;
+}
+
 QuotaBalance balance_in_window(const QuotaLimit& quota, KeyUse use, std::int64_t window) {
     if (window == use.quota_window) return counted_balance(quota, use);
     reset_quota(use);
-    if (window == use.ended.number) use.quota_spent = use.ended.spent;
+    use.quota_spent = spent_in_window(use, window);
     return counted_balance(quota, use);
 }
 

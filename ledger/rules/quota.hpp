@@ -37,6 +37,7 @@ QuotaBalance counted_balance(const QuotaLimit& quota, const KeyUse& use);
 QuotaBalance next_window_balance(const QuotaLimit& quota, KeyUse use);
 QuotaBalance quota_balance(const QuotaLimit& quota, const KeyUse& use, Timestamp now);
 // In any window. One that `use` no longer remembers counts as unused.
+std::uint64_t spent_in_window(const KeyUse& use, std::int64_t window);
 QuotaBalance balance_in_window(const QuotaLimit& quota, KeyUse use, std::int64_t window);
 std::int64_t quota_remaining(const QuotaLimit& quota, const KeyUse& use, Timestamp now);
 // What nodes may lease: the window's units less any debt. Only the leader spends credits.

@@ -34,8 +34,7 @@ bool moves_periods(const QuotaChange& change, const std::string& anchor_before,
 // A new named quota on `cost` can begin an entry of a statement's `plans`, which no lot may span.
 void cut_at_named_limits(const UnitsQuestion& question, const Envelope& change,
                          std::vector<QuotaChange>& changes) {
-    if (question.asked == UnitsAsked::lots && question.meter.empty())
-        changes.push_back({change.time, change.seq});
+    if (question.asked >= UnitsAsked::lots) changes.push_back({change.time, change.seq});
 }
 
 void begin_after(UnitsQuestion& question, const Envelope& move) {

@@ -27,18 +27,16 @@ std::optional<QuotaReturned> as_return(const Event& event) {
     return QuotaReturned{.of_key = recounted->of_key, .holder = {.node = recount_node}};
 }
 
-// The newest first. A flush of checks can't wait for a repair, so this looks up one revision after
-// the other: a scan would begin in the oldest file, and find nothing if that one is damaged.
-std::vector<KeyChanged> changes_after(const History& history, const KeyState& key, Timestamp time) {
-    std::vector<KeyChanged> changes;
-    for (std::uint64_t revision = key.revision; revision > 1; --revision) {
-        const auto seq = history.log().row(Family::streams, stream_row_key(key.id, revision));
-        std::optional<PastEvent> past = seq ? history.event(load_u64(*seq)) : std::nullopt;
-        if (!past || past->event.envelope.time <= time) break;
-        if (auto* changed = std::get_if<KeyChanged>(&past->event.body))
-            changes.push_back(std::move(*changed));
-    }
-    return changes;
+// Under which ID the index of streams lists the event.
+KeyId stream_id_of(const Event& event) {
+    const auto* set = std::get_if<PlanSet>(&event.body);
+    return set ? plan_id(event.envelope.workspace, set->slug) : event.envelope.stream.key;
+}
+
+PastTerms terms_under(const PlanTerms& plan, const KeySettings& settings, Timestamp from) {
+    const auto quota = settings.quota ? settings.quota : quota_under(plan, settings);
+    return {from, quota, named_limits_under(plan, settings),
+            billing_calendar(quota, settings.billing_anchor)};
 }
 
 }  // namespace
@@ -94,6 +92,32 @@ std::uint64_t PendingHistory::seq_at(Timestamp time) const {
     return history.seq_at(time, tables_.applied()).value_or(0);
 }
 
+const Event* PendingHistory::logged(std::uint64_t seq) const {
+    std::optional<Event>& event = recent_[seq];
+    if (!event) event = logged_event(log_, seq);
+    return event ? &*event : nullptr;
+}
+
+// A flush of checks can't wait for a repair, so this looks up one revision after the other: a scan
+// would begin in the oldest file, and find nothing if that one is damaged.
+std::vector<const Event*> PendingHistory::events_after(const KeyId& id, std::uint64_t revision,
+                                                       std::uint64_t seq, Timestamp time) const {
+    std::vector<const Event*> pending, events;
+    if (sealed_ && seq >= tables_.next_seq())
+        for (const SealedEvent& sealed : *sealed_)
+            if (stream_id_of(sealed.event) == id) pending.push_back(&sealed.event);
+    for (; revision > 1; --revision) {
+        const Event* event = nullptr;
+        if (events.size() < pending.size())
+            event = pending[pending.size() - 1 - events.size()];
+        else if (const auto row = log_.row(Family::streams, stream_row_key(id, revision)))
+            event = logged(load_u64(*row));
+        if (!event || event->envelope.time <= time) break;
+        events.push_back(event);
+    }
+    return events;
+}
+
 // Whether the move is part of an adoption that came with an opening bill.
 bool PendingHistory::bills_earlier_use(const KeyChanged& move) const {
     if (move.has(Setting::owner) || !move.after.account) return false;
@@ -135,37 +159,45 @@ std::optional<KeyId> PendingHistory::account_at(const KeyId& id, Timestamp time)
             adopter = bills_earlier_use(changed) ? changed.after.account : std::nullopt;
     };
     undo(difference(entry->state().settings, view_.key(id)->settings));
-    const History history(log_, tables_.use_tail());
-    for (const KeyChanged& changed : changes_after(history, entry->state(), time)) undo(changed);
+    for (const Event* event : events_after(id, entry->state().revision, 0, time))
+        if (const auto* changed = std::get_if<KeyChanged>(&event->body)) undo(*changed);
     // The opening bill lacks the checks that weren't recorded yet.
     return adopter ? adopter : account;
 }
 
-// Of the changes in this batch, nodes can have foreseen only the start of a next plan.
-std::optional<QuotaLimit> PendingHistory::quota_at(const KeyId& id, Timestamp time) const {
-    const KeyEntry* entry = tables_.find_key(id);
-    const KeyState committed = entry ? entry->state() : KeyState{};
-    if (!entry || is_next_plan_due(committed, time)) return view_.key(id)->quota();
-    std::optional<QuotaLimit> quota = committed.quota();
-    const History history(log_, tables_.use_tail());
-    for (const KeyChanged& changed : changes_after(history, committed, time))
-        if (changed.changes_quota() && changed.effective_at.value_or(Timestamp::max()) > time)
-            quota = changed.quota_before();
-    return quota;
-}
-
-std::optional<std::string> PendingHistory::plan_before_next(const KeyId& id, Timestamp time) const {
-    const KeyEntry* entry = tables_.find_key(id);
-    if (!entry) return {};
-    const KeyState committed = entry->state();
-    std::optional<std::string> plan;
-    const std::optional<Envelope> newest = envelope(view_.key(id)->seq);
-    if (newest && is_next_plan_due(committed, newest->time) && !is_next_plan_due(committed, time))
-        plan = committed.settings.plan;
-    const History history(log_, tables_.use_tail());
-    for (const KeyChanged& changed : changes_after(history, committed, time))
-        if (changed.has(Setting::plan) && changed.effective_at > time) plan = changed.before.plan;
-    return plan;
+// It goes back from the present, and undoes each change of the payer and of the plan that it had.
+std::vector<PastTerms> PendingHistory::terms_since(const KeyId& id, Timestamp time) const {
+    static const Plan no_plan;
+    const KeyState& key = *view_.key(id);
+    KeySettings settings = key.settings;
+    std::vector<PastTerms> terms;
+    const auto go_back_to = [&](Timestamp from) {
+        const Timestamp until = terms.empty() ? Timestamp::max() : terms.back().from;
+        const Plan* found = view_.workspace(key.workspace)->plans.find(settings.plan);
+        const Plan& plan = found ? *found : no_plan;
+        const PlanTerms* then = &plan.terms;
+        if (plan.changed_at > from) {
+            const KeyId stream = plan_id(key.workspace, plan.slug);
+            for (const Event* edit : events_after(stream, plan.revision, plan.seq, from)) {
+                if (edit->envelope.time <= until)
+                    terms.push_back(terms_under(*then, settings, edit->envelope.time));
+                if (const auto* set = std::get_if<PlanSet>(&edit->body)) then = &set->before;
+            }
+        }
+        terms.push_back(terms_under(*then, settings, from));
+    };
+    for (const Event* event : events_after(id, key.revision, key.seq, time)) {
+        const auto* changed = std::get_if<KeyChanged>(&event->body);
+        // Nodes start a next plan by their own clocks, before the leader records it.
+        const Timestamp from =
+            changed ? changed->effective_at.value_or(event->envelope.time) : time;
+        if (from <= time) continue;
+        go_back_to(from);
+        assign_settings(settings, changed->before, changed->changed);
+    }
+    go_back_to(time);
+    std::ranges::reverse(terms);
+    return terms;
 }
 
 std::optional<Timestamp> PendingHistory::joined_start(const KeyId& id, Timestamp boundary) const {
@@ -210,10 +242,7 @@ BookMarks PendingHistory::book_marks() const {
 void PendingHistory::catch_up(Readings& readings) const {
     const std::uint64_t first = tables_.next_seq();
     const auto event_at = [&](std::uint64_t seq) -> const Event* {
-        if (seq >= first) return &(*sealed_)[seq - first].event;
-        std::optional<Event>& event = recent_[seq];
-        if (!event) event = logged_event(log_, seq);
-        return event ? &*event : nullptr;
+        return seq >= first ? &(*sealed_)[seq - first].event : logged(seq);
     };
     readings.catch_up(first + (sealed_ ? sealed_->size() : 0), event_at);
     if (readings.kept()) catch_up(*readings.kept());

@@ -38,8 +38,7 @@ public:
 
     std::uint64_t seq_at(Timestamp time) const override;
     std::optional<KeyId> account_at(const KeyId& id, Timestamp time) const override;
-    std::optional<QuotaLimit> quota_at(const KeyId& id, Timestamp time) const override;
-    std::optional<std::string> plan_before_next(const KeyId& id, Timestamp time) const override;
+    std::vector<PastTerms> terms_since(const KeyId& id, Timestamp time) const override;
     std::optional<std::vector<Event>> life_cycle(const KeyId& id) const override;
     bool has_returned(const KeyId& id, const LeaseTag& run, std::uint64_t after) const override;
     std::optional<Timestamp> joined_start(const KeyId& id, Timestamp boundary) const override;
@@ -47,6 +46,11 @@ public:
     UnitsAnswer units(const UnitsQuestion& question) const override;
 
 private:
+    const Event* logged(std::uint64_t seq) const;
+    // The events of a key or plan after that time, the newest first. `revision` and `seq` are those
+    // of its newest.
+    std::vector<const Event*> events_after(const KeyId& id, std::uint64_t revision,
+                                           std::uint64_t seq, Timestamp time) const;
     bool bills_earlier_use(const KeyChanged& move) const;
     void catch_up(Readings& readings) const;
     // Nothing if the batch has an event that must be committed first.
@@ -56,7 +60,8 @@ private:
     const Tables& tables_;
     const LedgerView& view_;
     Readings* readings_ = nullptr;
-    // By seq. The commands that return from their reads all lack the same last few events.
+    // By seq. The commands that return from their reads all lack the same last few events, and the
+    // customers of a report all ask for the same edit of their plan.
     mutable std::map<std::uint64_t, std::optional<Event>> recent_;
 
     // The rest describes the batch, which the log doesn't show yet.

@@ -12,10 +12,7 @@ Facts MeterModel::take(Step& step) {
     while (bills_.back().time.until <= step.at) {
         pass_time(bills_.back().time.until);
         bills_.push_back({billing_.around(now_)});
-        if (!next_plan_.empty()) {
-            plan_until_[now_] = plan_since_.rbegin()->second;
-            plan_since_[now_] = std::exchange(next_plan_, {});
-        }
+        if (!next_plan_.empty()) plan_since_[now_] = std::exchange(next_plan_, {});
         follow_terms();
     }
     pass_time(step.at);
@@ -58,6 +55,8 @@ void MeterModel::pass_time(Time until) {
 
 void MeterModel::change(const Step& step) {
     const bool is_other_plan = step.plan != plan_since_.rbegin()->second;
+    if (step.act == Act::edit_plan && !is_other_plan && plans_[step.plan] != step.named_quotas)
+        edited_at_.insert(now_);
     if (step.act == Act::edit_plan) plans_[step.plan] = step.named_quotas;
     if (step.act == Act::set_plan && is_other_plan) {
         next_plan_.clear();
@@ -88,6 +87,7 @@ void MeterModel::follow_terms() {
         quota.overage = std::min(quota.overage, cap_.value_or(quota.overage));
     }
     main_ = quotas_.empty() ? std::nullopt : std::optional(quotas_.at("main"));
+    past_terms_.push_back({now_, main_, billing_});
     if (!main_) open_overage_ = 0;
     if (main_ && !(before && before->calendar == main_->calendar)) {
         const Interval window = main_->calendar.around(now_);
@@ -108,13 +108,32 @@ MeterModel::Count MeterModel::room_in_limit(Time time) const {
     const Interval window = main_->calendar.around(time);
     const Count open = window.contains(now_) ? open_overage_ : 0;
     const Count counted = units_in(window) - units_in(window, from_credits) - open;
-    const auto former = plan_until_.upper_bound(time);
-    if (window.contains(now_) || former == plan_until_.end())
-        return std::max<Count>(main_->limit - counted, 0);
-    // A next plan doesn't change the limit of a window that has ended.
-    const auto plan = plans_.find(former->second);
-    if (plan == plans_.end() || plan->second.empty()) return INT64_MAX;
-    return std::max<Count>(plan->second.at("main").limit - counted, 0);
+    // A late report gets the room of its own quota, or of a later one that would have paid its
+    // overage, which only a quota of the same billing period does.
+    auto terms = std::prev(std::ranges::upper_bound(past_terms_, time, {}, &Terms::from));
+    if (!terms->main) return INT64_MAX;
+    std::vector quotas{*terms->main};
+    Time period_end = terms->billing.around(time).until, horizon = Time::max();
+    for (const Calendar billing = terms->billing; ++terms != past_terms_.end();) {
+        const auto& [from, next, next_billing] = *terms;
+        if (next_billing != billing) period_end = std::min(period_end, from);
+        if (next && next->limit == quotas.back().limit && next->calendar == quotas.back().calendar)
+            continue;
+        if (!next || from >= std::min(period_end, next->calendar.around(time).until)) {
+            horizon = from;
+            break;
+        }
+        quotas.push_back(*next);
+    }
+    Count room = 0;
+    for (const Allowance& quota : quotas) {
+        const auto [from, until] = quota.calendar.around(time);
+        const bool is_counted = quota.calendar == main_->calendar && until <= horizon;
+        const Count used =
+            is_counted ? counted : units_in({from, std::min(until, horizon)}, from_plan);
+        room = std::max(room, quota.limit - used);
+    }
+    return room;
 }
 
 // With the overage that is still allowed.
@@ -144,8 +163,12 @@ MeterModel::Payment MeterModel::pay_one(Count& room) {
 void MeterModel::spend(Who user, Count units, Time time) {
     used_by_[user] += units;
     for (Count room = main_ ? room_in_limit(time) : units; units > 0; --units) {
-        const MeteredUnit& unit = units_.emplace_back(MeteredUnit{time, pay_one(room)});
-        if (unit.paid == as_overage && main_->calendar.around(now_).contains(time)) ++open_overage_;
+        const MeteredUnit unit{time, pay_one(room)};
+        // Room in the present limit closes a late report's overage at once.
+        if (unit.paid == as_overage && main_->calendar.around(now_).contains(time) &&
+            room_in_limit(now_) == 0)
+            ++open_overage_;
+        units_.push_back(unit);
         book(unit, 1);
     }
     sort_units();
@@ -193,16 +216,19 @@ MeterModel::Count MeterModel::take_back(Step& step) {
     Time until = billing_.around(time).until;
     for (const auto& [name, quota] : quotas_)
         until = std::min(until, quota.calendar.around(time).until);
-    const auto later_plan = plan_since_.upper_bound(time);
-    if (later_plan == plan_since_.end()) return refund(step.who, units, until);
+    if (const auto later = plan_since_.upper_bound(time); later != plan_since_.end())
+        until = std::min(until, later->first);
+    if (const auto edit = edited_at_.upper_bound(time); edit != edited_at_.end())
+        until = std::min(until, *edit);
+    if (units_in({time - time.time_since_epoch() % 15min, time + 1ms}) >= units) until = time + 1ms;
     const Count room = main_ ? room_in_limit(now_) : 0;
-    const Count refunded = refund(step.who, units, std::min(until, later_plan->first));
+    const Count refunded = refund(step.who, units, until);
     pay_overage();
-    if (main_) return_credits(room_in_limit(now_) - room, later_plan->first);
+    if (main_) return_credits(room_in_limit(now_) - room, time);
     return refunded;
 }
 
-// The room that a receipt has freed pays for the newest units that took credits under later plans.
+// The room that a receipt has freed pays for the newest units that took credits since its check.
 void MeterModel::return_credits(Count freed, Time since) {
     since = std::max(since, main_->calendar.around(now_).from);
     for (auto unit = units_.rbegin(); unit != units_.rend() && freed > 0; ++unit) {

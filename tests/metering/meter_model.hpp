@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,6 +30,11 @@ private:
     struct MeteredUnit {
         Time time{};
         Payment paid = from_plan;
+    };
+    struct Terms {
+        Time from{};
+        std::optional<Allowance> main{};
+        Calendar billing{};
     };
     struct Bill {
         Interval time{};
@@ -56,7 +62,8 @@ private:
     Time now_ = opening, removed_before_{};
     std::map<std::string, std::map<std::string, Allowance>> plans_;
     std::map<Time, std::string> plan_since_{{Time{}, ""}};
-    std::map<Time, std::string> plan_until_;  // those that a next plan has ended
+    std::set<Time> edited_at_;  // the plan that the customer had then
+    std::vector<Terms> past_terms_{{}};
     std::string next_plan_;
     std::optional<Time> billing_day_;
     std::optional<Count> cap_;

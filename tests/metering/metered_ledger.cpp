@@ -54,10 +54,11 @@ std::optional<QuotaLimit> quota_from(const std::optional<Allowance>& allowance) 
 
 PlanTerms terms_from(const Step& step) {
     PlanTerms terms{.quota = quota_from(step.quota)};
+    if (terms.quota) terms.quota->overage = static_cast<std::uint64_t>(step.quota->overage);
     for (const auto& [name, quota] : step.named_quotas) {
         terms.named_limits.push_back({.name = name,
                                       .kind = LimitKind::quota,
-                                      .meter = emails,
+                                      .meter = step.is_metered ? emails : "cost",
                                       .allowance = *quota_from(quota),
                                       .overage = static_cast<std::uint64_t>(quota.overage)});
     }
@@ -192,6 +193,7 @@ public:
     RemovedRange removed() const { return tables_->retention()->removal(Details::uses); }
 
     const EventLog& log() const { return log_; }
+    KeyUse use(Who who) const { return tables_->find_key(ids_.at(who))->use(); }
 
     void verify() {
         finish_batch();
@@ -489,6 +491,10 @@ void MeteredLedger::verify() {
 
 const EventLog& MeteredLedger::log() const {
     return leader_->log();
+}
+
+KeyUse MeteredLedger::use(Who who) const {
+    return leader_->use(who);
 }
 
 Time MeteredLedger::removed_before() const {

@@ -3,6 +3,7 @@
 // keepers of plans, books and retention.
 
 #include "ledger/log/event_log.hpp"
+#include "ledger/rules/key_state.hpp"
 #include "tests/metering/steps.hpp"
 
 #include <memory>
@@ -28,6 +29,7 @@ public:
     // Throws unless an audit accepts the ledger, both with and without the removed events.
     void verify();
     const EventLog& log() const;
+    KeyUse use(Who who) const;
 
 private:
     class Leader;

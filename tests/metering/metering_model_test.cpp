@@ -209,6 +209,63 @@ TEST_CASE("a receipt takes a meter's units off the plan of its check", "[figures
                  {"ann.named.credits", "5"}});
 }
 
+// The same story under `quota`, and on a meter with a named quota.
+class EitherKind : public Story {
+public:
+    explicit EitherKind(bool is_metered) : is_metered_(is_metered) {}
+
+    Story& monthly(const char* slug, std::int64_t limit) {
+        Step step{.act = Act::edit_plan, .plan = slug, .is_metered = is_metered_};
+        (is_metered_ ? step.named_quotas["main"] : step.quota.emplace()) = {limit, {}, true};
+        return then(step);
+    }
+    Story& units(Act act, std::int64_t units, std::optional<Time> time = {}) {
+        const Who who = act == Act::credit ? ann : ann_live;
+        return then(
+            {.act = act, .who = who, .units = units, .time = time, .is_metered = is_metered_});
+    }
+    std::string line(int age, const std::string& plan, const std::string& part) const {
+        return "ann." + std::to_string(age) +
+               (is_metered_ ? ".meterLines." + plan + ".emails." : ".lines." + plan + ".live.") +
+               part;
+    }
+    std::string credits() const { return is_metered_ ? "ann.named.credits" : "ann.credits"; }
+
+private:
+    bool is_metered_;
+};
+
+TEST_CASE("a late report stays included after a downgrade, or an edit of the plan", "[figures]") {
+    EitherKind story(GENERATE(false, true));
+    story.monthly("free", 40);
+    story.monthly("pro", 8000).choose("pro").on(January / 10);
+    GENERATE(false, true) ? story.choose("free") : story.monthly("pro", 40);
+    story.units(Act::report, 850, Date(2027y / January / 9));
+    story.shows({{story.line(0, "pro", "fromPlan"), "850"}});
+}
+
+TEST_CASE("a late report's overage stays after an upgrade into a new period", "[figures]") {
+    EitherKind story(GENERATE(false, true));
+    story.monthly("pro", 8000);
+    story.monthly("free", 700).choose("free").on(January / 10);
+    story.then({.act = Act::set_billing_day, .time = Date(2027y / January / 10)}).choose("pro");
+    story.units(Act::charge, 1000);
+    story.units(Act::report, 850, Date(2027y / January / 9));
+    story.shows(
+        {{story.line(1, "free", "fromPlan"), "700"}, {story.line(1, "free", "overage"), "150"}});
+}
+
+TEST_CASE("a receipt returns no credits that were spent before its check", "[figures]") {
+    EitherKind story(GENERATE(false, true));
+    story.monthly("pro", 1000);
+    story.monthly("free", 10).choose("free");
+    story.units(Act::credit, 90);
+    story.units(Act::check, 100).choose("pro");
+    story.units(Act::check, 75);
+    story.units(Act::take_back, 0);
+    story.shows({{story.credits(), "0"}, {story.line(0, "free", "fromCredits"), "90"}});
+}
+
 TEST_CASE("a statement sets prepaid units apart", "[figures]") {
     Story story = with_credits(100, Every::month);
     story.on(February / 10).then(Act::check, ann_live, 400).on(March / 1);
@@ -345,9 +402,9 @@ TEST_CASE("payments that pass to traded units are adjustments", "[figures]") {
     story.on(January / 12).then(Act::charge, ann_live, 12).then(Act::check, ann_dev, 6);
     story.on(January / 14).choose("free").then(Act::check, ann_live, 9);
     story.then(Act::refund, ann_dev, 10).then(Act::refund, ann_test, 41);
-    story.shows({{"ann.1.lines.prepaid.live.fromPlan", "10"},
-                 {"ann.1.lines.prepaid.live.overage", "2"},
-                 {"ann.1.lines.prepaid.live.adjustment.fromPlan", "6"}});
+    story.shows({{"ann.1.lines.prepaid.live.fromPlan", "12"},
+                 {"ann.1.lines.prepaid.live.overage", "0"},
+                 {"ann.1.lines.prepaid.live.adjustment.fromPlan", "5"}});
 }
 
 TEST_CASE("a late report in a refund's batch keeps its place among the units", "[figures]") {
@@ -360,7 +417,7 @@ TEST_CASE("a late report in a refund's batch keeps its place among the units", "
     Step refund{Act::refund, ann_live, 5};
     refund.joins_batch = true;
     story.then(refund).shows(
-        {{"ann.0.lines.prepaid.dev.fromPlan", "5"}, {"ann.0.lines.prepaid.test.overage", "9"}});
+        {{"ann.0.lines.prepaid.test.fromPlan", "5"}, {"ann.0.lines.prepaid.dev.overage", "15"}});
 }
 
 TEST_CASE("a debt that a daily plan has ended stays overage, and counts as usage", "[figures]") {

@@ -66,16 +66,13 @@ public:
         has_second_key_ = false;
         is_metered_ = true;
         Steps all = steps(count);
-        Time changed_at = opening;
         Act last = Act::post;
         for (Step& step : all) {
             step.is_metered = true;
             // The background pays overage after the batch of a plan's edit.
             if (std::exchange(last, step.act) == Act::edit_plan) step.joins_batch = false;
-            if (step.act >= Act::set_plan && step.act != Act::post) changed_at = step.at;
-            // A balance remembers one window before the current one, under the present terms.
-            if (step.act == Act::report)
-                step.time = std::max({*step.time, step.at - 5h, changed_at + 1ms});
+            // A balance remembers one window before the current one.
+            if (step.act == Act::report) step.time = std::max(*step.time, step.at - 5h);
             if (const auto main = std::exchange(step.quota, {})) name_quotas(step, *main, prunes);
         }
         return all;

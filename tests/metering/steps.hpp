@@ -49,7 +49,7 @@ struct Allowance {
     std::int64_t limit = 0;
     Calendar calendar{};
     bool has_overdraft = false;
-    std::int64_t overage = 0;  // of a named quota
+    std::int64_t overage = 0;  // UnitModel knows none
     friend bool operator==(const Allowance&, const Allowance&) = default;
 };
 
@@ -86,7 +86,8 @@ struct Step {
     Time at{};
     bool joins_batch = false;  // that of the step before it
     bool is_overdrawn = false;
-    // Its units are emails, a plan gets `named_quotas` on them, and `set_limit` sets the cap.
+    // Its units are emails, `named_quotas` are on those instead of on `cost`, and `set_limit` sets
+    // the cap.
     bool is_metered = false;
     std::map<std::string, Allowance> named_quotas{};  // "main" has the longest window
 };

@@ -27,7 +27,7 @@ struct Payment {
 
     bool counts() const { return in_window && !is_owed && paid != by_credits; }
     bool is_spent_credit() const { return in_window && paid == by_credits; }
-    // A refund undoes the highest first.
+    // The refund of a key or plain account undoes the highest first.
     int rank() const { return is_owed ? 3 : is_spent_credit() ? 2 : in_window ? 1 : 0; }
 };
 
@@ -182,12 +182,12 @@ struct Payer {
     std::optional<Time> billing_day;
 
     Timeline<Quota> quotas;
-    std::map<Time, Quota> replaced;  // by changes of the payer, but not of its plan's terms
+    std::vector<std::pair<Time, Quota>> past_quotas{{}};  // also those that lasted no time
     Time limited_since{}, counts_from{}, owes_from{}, rests_since{};
     std::vector<Interval> never_times;  // whose debts pass to a `never` quota
     std::vector<FormerQuota> left;
     Interval window;
-    Count carried = 0;             // what an ended window still counts of refunded units
+    Count carried = 0;             // what the window counts beside its units
     std::pair<Time, Count> ended;  // the start and count of the used window before it
     Time removed_before{};
 
@@ -195,8 +195,6 @@ struct Payer {
     std::optional<Interval> joined;  // a next plan's short period, with the following one
     std::vector<Period> periods;
     std::set<std::string> mixed_plans;  // rule 10 has dated units of one into another
-    // During a refund: units as they were, and how they are paid now.
-    std::optional<std::vector<std::pair<Unit, Paid>>> passed_payments;
 
     const Quota& quota() const { return quotas.now(); }
 
@@ -330,20 +328,8 @@ struct Payer {
     }
 
     void repay(Unit& unit, Payment payment) {
-        if (passed_payments)
-            passed_payments->emplace_back(unit, payment.paid);
-        else
-            book(unit, unit.payment.paid, payment.paid);
+        book(unit, unit.payment.paid, payment.paid);
         unit.payment = payment;
-    }
-
-    // Rule 9. The order matters if a trade has left a line fewer units than it must change.
-    void book_passed_payments() {
-        std::ranges::stable_sort(*passed_payments, {}, [](const std::pair<Unit, Paid>& one) {
-            return std::pair(one.first.payment.paid != overage, one.first.time);
-        });
-        for (const auto& [unit, paid] : *passed_payments) book(unit, unit.payment.paid, paid);
-        passed_payments.reset();
     }
 
     // Rule 10, for a customer's units, and the order of those with the same time.
@@ -379,6 +365,7 @@ struct Payer {
         Count owed = count_of([](const Payment& payment) { return payment.is_owed; });
         Count resting = count_of([](const Payment& payment) { return payment.rests; });
         if (owed + resting == 0) return;
+        const Count counted = count();
         std::vector<Unit*> unpaid;
         for (auto unit = units.rbegin(); unit != units.rend(); ++unit)
             if (unit->payment.paid == overage) unpaid.push_back(&*unit);
@@ -395,6 +382,8 @@ struct Payer {
             payment.rests = !payment.is_owed && rounded(unit->time) <= rests_since && resting-- > 0;
             if (payment.rests) payment.in_window = false;
         }
+        // Saying which units a debt stands for gives the window no room.
+        carried += counted - count();
     }
 
     // Rule 5: whether the refund of this unit lessens a resting debt.
@@ -420,47 +409,74 @@ struct Payer {
         return journals[{user.who, user.who == who ? Time{} : user.account.last_change(time)}];
     }
 
-    // Rules 1 and 8. Without a limit, no quota counts the units. Returns the excess.
-    Count spend(const Payer& user, Count cost, Time time, std::optional<Count> limit) {
+    // Rule 8: the quota of that time, and the later ones that would have paid its debt. The second
+    // member is the time of the change that would have ended that debt.
+    std::pair<std::vector<Quota>, Time> quotas_for(Time time) const {
+        std::vector<Quota> found{{}};
+        for (const auto& [since, next] : past_quotas) {
+            const Quota last = found.back();
+            if (since <= time) found = {next};
+            if (since <= time || !last) continue;
+            if (share_calendar(last, next) && last->limit == next->limit) continue;
+            if (!next || around(last->calendar, time).until <= since ||
+                around(next->calendar, time).until <= since)
+                return {found, since};
+            found.push_back(next);
+        }
+        return {found, Time::max()};
+    }
+
+    // `counted` is what the present quota holds in the window of that time.
+    Count room_for_report(Time time, Count counted) {
+        const auto [former, horizon] = quotas_for(time);
+        Count room = 0;
+        for (const Quota& one : former) {
+            if (!one) return unlimited;
+            Interval span = around(one->calendar, time);
+            Count used = counted;
+            if (!share_calendar(one, quota()) || horizon < span.until) {
+                span.until = std::min(span.until, horizon);
+                sort_units();
+                used = std::ranges::count_if(units, [&](const Unit& unit) {
+                    return unit.payment.paid == by_limit && span.contains(unit.time);
+                });
+            }
+            room = std::max(room, one->limit - used);
+        }
+        return room;
+    }
+
+    // Rules 1 and 8. Returns the excess.
+    Count spend(const Payer& user, Count cost, Time time, bool is_counted, bool is_report = false) {
         if (cost == 0) return 0;
         journal_of(user, time).entries.push_back({time, cost});
-        if (limit && time >= window.until) open_window(window_at(time));
-        const bool in_window = limit && time >= window.from;
-        Count room = limit.value_or(unlimited) - (in_window ? count() : 0);
-        if (limit && !in_window) {
-            const Time start = window_at(time).from;
-            if (start > ended.first && room > 0) ended = {start, 0};
-            if (start == ended.first) {
-                room -= ended.second;
-                ended.second += std::clamp<Count>(room, 0, cost);
-            }
+        is_counted = is_counted && quota();
+        if (is_counted && time >= window.until) open_window(window_at(time));
+        const bool in_window = is_counted && time >= window.from;
+        const Time start = is_counted ? window_at(time).from : Time{};
+        const Count counted = in_window ? count() : start == ended.first ? ended.second : 0;
+        Count room = is_counted ? std::max<Count>(quota()->limit - counted, 0) : unlimited;
+        Count owed = in_window ? debt(time) : 0;
+        bool leaves_debt = in_window;
+        if (is_report && is_counted && is_customer(who)) {
+            room = room_for_report(time, counted);
+            const auto [former, horizon] = quotas_for(time);
+            if (horizon != Time::max()) leaves_debt = false;
+            if (!former.front() || former.size() > 1 || horizon != Time::max()) owed = 0;
         }
-        const Count covered = std::max<Count>(room, 0) + credits - (in_window ? debt(time) : 0);
+        if (is_counted && !in_window) {
+            if (start > ended.first && room > 0) ended = {start, 0};
+            if (start == ended.first) ended.second += std::min(room, cost);
+        }
+        const Count covered = room + credits - owed;
         auto place = std::ranges::upper_bound(units, time, {}, &Unit::time);
         for (Count i = 0; i < cost; ++i, ++place) {
             const Paid paid = pay_one(room, time);
-            const Payment payment{paid, in_window, in_window && paid == overage};
+            const Payment payment{paid, in_window, leaves_debt && paid == overage};
             place = units.insert(place, {time, user.who, payment});
             book(*place, {}, paid);
         }
         return cost - std::clamp<Count>(covered, 0, cost);
-    }
-
-    std::optional<Count> limit() const {
-        return quota() ? std::optional(quota()->limit) : std::nullopt;
-    }
-
-    std::optional<Count> limit_of_report(const Step& report) const {
-        const auto change = replaced.upper_bound(*report.time);
-        if (!quota() || !is_customer(who) || change == replaced.end())
-            return report.is_overdrawn ? limit() : std::nullopt;
-        const Quota& then = change->second;
-        if (!then) return unlimited;
-        if (!report.is_overdrawn) return {};
-        const bool has_ended = share_calendar(then, quota()) &&
-                               then->calendar.every >= Every::day &&
-                               window_at(*report.time).until <= report.at;
-        return has_ended ? then->limit : std::max(then->limit, quota()->limit);
     }
 
     // Rule 3.
@@ -543,6 +559,7 @@ struct Payer {
         const bool ends_debt = std::ranges::any_of(units, [start](const Unit& unit) {
             return unit.time < start && (unit.payment.is_owed || unit.payment.is_spent_credit());
         });
+        carried = 0;
         for (auto& [time, user, payment] : units) {
             if (ends_debt) payment.is_owed = false;
             payment.in_window = time >= start && !payment.rests;
@@ -582,6 +599,7 @@ struct Payer {
     }
 
     void change_quota(const Quota& next, Time now) {
+        if (next != quota()) past_quotas.emplace_back(now, next);
         if (share_calendar(quota(), next)) return quotas.set(now, next);
         counts_from = quota() ? std::max(counts_from, window_at(now).from) : now;
         if (quota()) left.push_back({quota()->calendar, {counts_from, now}, limited_since});
@@ -645,7 +663,8 @@ struct Payer {
         journal.entries.push_back({time, -amount});
         if (!is_customer(who)) return undo_payments(used, amount, window_start(time), now);
         place_debts();
-        passed_payments.emplace();
+        const Count counted = count();
+        Time freed_since = Time::max();
         std::vector<Unit> taken;
         const Time previous = rounded(around(billing, around(billing, now).from - 1ms).from);
         const std::string named = parties.at(user.who).environment;
@@ -669,25 +688,47 @@ struct Payer {
                 }
                 // A window that has ended gets no room back for late reports.
                 if (now >= window.until && unit.payment.counts()) ++carried;
-            } else if (restore(unit.payment)) {
-                sort_units();
+            } else {
+                if (unit.payment.paid == by_credits) ++credits;
+                if (uncount(unit.payment)) freed_since = std::min(freed_since, unit.time);
             }
         }
-        pay_debt(now);
-        book_passed_payments();
         for (const Unit& unit : taken) book(unit, unit.payment.paid, {}, named);
+        pay_debt(now);
+        return_credits(counted - count(), freed_since);
         trade(taken, named);
     }
 
-    // True if the payment has passed to another unit.
-    bool restore(const Payment& freed) {
-        Unit* heir = nullptr;
-        for (Unit& unit : units)
-            if (unit.payment.rank() >= (heir ? heir->payment.rank() : freed.rank() + 1))
-                heir = &unit;
-        if ((heir ? heir->payment : freed).is_spent_credit()) ++credits;
-        if (heir) repay(*heir, freed);
-        return heir != nullptr;
+    // Rule 6: a unit leaves the window's spent credits, its debt or else its count. True in the
+    // last case. Rule 10 can date a unit into a window that never had it, and a debt stands for any
+    // overage, so another unit may have to leave in its place.
+    bool uncount(const Payment& payment) {
+        const bool has_debt =
+            payment.is_owed || count_of([](auto& one) { return one.is_owed; }) > 0;
+        const int rank = payment.paid == by_credits            ? 2
+                         : payment.paid == overage && has_debt ? 3
+                                                               : 1;
+        if (payment.rank() == rank) return rank == 1;
+        const auto other = std::ranges::find(units.rbegin(), units.rend(), rank,
+                                             [](const Unit& unit) { return unit.payment.rank(); });
+        if (other != units.rend()) other->payment = {other->payment.paid, payment.in_window};
+        if (other == units.rend() && rank == 1 && carried > 0) --carried;
+        return rank == 1;
+    }
+
+    // Rule 6: the room that a refund has freed takes over from the newest credits since its units.
+    void return_credits(Count freed, Time since) {
+        if (since == Time::max()) return;
+        sort_units();
+        Count left = std::min({freed, quota()->limit - count(),
+                               count_of([](auto& one) { return one.is_spent_credit(); })});
+        for (auto unit = units.rbegin(); unit != units.rend() && left > 0; ++unit) {
+            if (unit->payment.paid != by_credits || unit->time < since) continue;
+            uncount(unit->payment);
+            repay(*unit, {.paid = by_limit, .in_window = true});
+            ++credits;
+            --left;
+        }
     }
 
     Time window_start(Time time) const {
@@ -726,7 +767,7 @@ public:
                 break;
             case Act::charge:
                 for (Payer* each : payers_of(payer, now))
-                    each->spend(payer, price(step, now), now, each->limit());
+                    each->spend(payer, price(step, now), now, true);
                 break;
             case Act::credit:
                 note(answer, "refused", payer.credit(step.units, now) ? 0 : 1);
@@ -776,11 +817,8 @@ private:
 
     void follow_own_change(Payer& payer, Time time, bool is_scheduled) {
         const bool changes_quota = quota_of(payer) != payer.quota();
-        if (changes_quota) {
-            payer.replaced.emplace(time, payer.quota());
-            if (payer.quota() && time >= payer.window.until)
-                payer.open_window(payer.window_at(time));
-        }
+        if (changes_quota && payer.quota() && time >= payer.window.until)
+            payer.open_window(payer.window_at(time));
         follow_terms(payer, time, is_scheduled);
         if (changes_quota && is_customer(payer.who)) payer.pay_debt(time);
     }
@@ -830,7 +868,7 @@ private:
             if (!is_free(key.who, now) && payer->quota() && payer->remaining(now) < step.units)
                 return "quota_exceeded";
         for (Payer* payer : all) {
-            payer->spend(key, price(step, now), now, payer->limit());
+            payer->spend(key, price(step, now), now, true);
             if (is_customer(payer->who)) ++payer->periods.back().allowed;
         }
         receipts_[key.who] = {now, price(step, now)};
@@ -843,7 +881,8 @@ private:
         step.units = price(step, time);
         step.is_overdrawn = step.units > 0 && (key.quotas.at(time) || all.back()->quotas.at(time));
         for (Payer* payer : all) {
-            const Count excess = payer->spend(key, step.units, time, payer->limit_of_report(step));
+            const bool is_counted = step.is_overdrawn || is_customer(payer->who);
+            const Count excess = payer->spend(key, step.units, time, is_counted, true);
             if (!is_customer(payer->who)) continue;
             payer->period_for(time).allowed += 1;
             payer->period_for(time).excess += excess;

@@ -82,8 +82,9 @@ private:
     std::optional<KeyId> account_at(const KeyId& id, Timestamp) const override {
         return key(id)->settings.account;
     }
-    std::optional<QuotaLimit> quota_at(const KeyId& id, Timestamp) const override {
-        return key(id)->quota();
+    std::vector<PastTerms> terms_since(const KeyId& id, Timestamp time) const override {
+        const auto named = key(id)->named_limits();
+        return {{time, key(id)->quota(), {named.begin(), named.end()}}};
     }
     std::optional<std::vector<Event>> life_cycle(const KeyId&) const override {
         return std::vector<Event>();

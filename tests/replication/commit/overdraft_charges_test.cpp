@@ -168,7 +168,7 @@ TEST_CASE("checks from before a change keep their account and quota if older row
     history.commit({asked(set_account(3, key_id(2))), asked(set_quota(1, after))});
     const PendingView view(log, history.tables);
     CHECK((view.history().account_at(key_id(3), checked) == key_id(1)));
-    CHECK((view.history().quota_at(key_id(1), checked) == before));
+    CHECK((view.history().terms_since(key_id(1), checked).front().quota == before));
 }
 
 }  // namespace keyledger::overdraft_charges_test
