@@ -39,6 +39,7 @@ CUSTOMERS_PER_COMMIT = 64
 NO_PLAN = "-"
 COST, CHECKS = "cost", "checks"  # the built-in meters
 FURTHER_PLANS = "*"  # those that a statement has no room to name
+ALL_HELD = None  # what --bill-held stands for without an ID
 NETWORK_ERRORS = (OSError, ValueError, http.client.HTTPException)
 BILL_YOURSELF = "bill it yourself and give --sent"
 SKIP_REASON = (
@@ -47,6 +48,10 @@ SKIP_REASON = (
 )
 FREE_REASON = (
     '--free doesn\'t work for meters, unlike "free": true in the workspace; '
+    f"{BILL_YOURSELF}, or give --bill-held"
+)
+UNKNOWN_MIX_REASON = (
+    "--hold-mixed needs a period that is all in ledger format 6; "
     f"{BILL_YOURSELF}, or give --bill-held"
 )
 
@@ -84,6 +89,8 @@ class Statement(NamedTuple):
     hides_plans: bool
     lines: list[Line]
     doubt: str | None = None  # a reason for holding it that outlasts the option
+    last_plan: str | None = None  # None if an older script has held the statement
+    mix: str | None = None  # why --hold-mixed has held it, which also outlasts the option
 
 
 class Price(NamedTuple):
@@ -164,6 +171,7 @@ def read_object(item: dict[str, Any]) -> list[Statement] | dict[str, Any]:
         hints_at_credits=item["credits"] > 0 or is_over_limit,
         hides_plans=any(part["plan"] == FURTHER_PLANS for part in parts),
         lines=[line for line in read_lines(item) if line.units or line.overage],
+        last_plan=item["plan"] or NO_PLAN,
     )
     by_meter = collections.defaultdict(list)
     for stated in item.get("meterLines", []):
@@ -307,11 +315,47 @@ class Collector:
             self.book(earlier, lots)
         return self.book(item, lots)[0]
 
-    def enqueue(self, item: Statement) -> None:
-        if meter_of(item) not in self.options.prices:
-            return
-        item = self.as_priced(item)
-        billable = self.billable_units(item)
+    def mix_of(self, item: Statement, billable: int) -> str | None:
+        """Why one event, which Stripe prices as one number, may give the wrong amount."""
+        by_plan: collections.Counter[str] = collections.Counter()
+        for line in self.as_priced(item).lines:
+            if line.plan and self.kind_of(item, line) is Kind.BILLED:
+                by_plan[line.plan] += line.units
+        shares = {plan: units for plan, units in by_plan.items() if units}
+        reasons = []
+        if len(shares) > 1 or (item.last_plan and shares.keys() - {item.last_plan}):
+            listed = " and ".join(f"{units} units of {plan!r}" for plan, units in shares.items())
+            last = f", and its last plan is {item.last_plan!r}" if item.last_plan else ""
+            reasons.append(f"it has {listed}{last}")
+        overage = sum(i.overage for i in item.lines if self.kind_of(item, i) is Kind.BILLED)
+        if billable < 0:
+            reasons.append(f"it takes back {-billable} more units than it bills")
+        elif overage < 0 and not self.options.prices[meter_of(item)].only_overage:
+            # Included units hide it in the sum, and they cost nothing under a free first tier.
+            reasons.append(f"it takes back {-overage} more units of overage than it bills")
+        return "; ".join(reasons) or None
+
+    def admit(self, item: Statement) -> None:
+        """Holds a statement or queues it. One that is held doesn't change what others bill."""
+        if self.reason_to_hold(item):
+            self.hold(item)
+        elif meter_of(item) in self.options.prices:
+            priced = self.as_priced(item)
+            billable = self.billable_units(priced)
+            mix = self.mix_of(item, billable)
+            if mix and self.options.hold_mixed and item.id not in self.options.bill_held:
+                self.hold(item._replace(mix=mix))
+                return
+            if mix:
+                warn(f"{item.id}: check the invoice, because {mix}")
+            self.enqueue(priced, billable)
+
+    def hold(self, item: Statement) -> None:
+        held = item._replace(doubt=item.doubt or self.doubt_about(item))
+        row = item.id, self.options.workspace, json.dumps(held._asdict())
+        self.state.execute("INSERT INTO held VALUES (?, ?, ?)", row)
+
+    def enqueue(self, item: Statement, billable: int) -> None:
         stated = sum(i.units for i in item.lines if self.kind_of(item, i) is Kind.BILLED)
         if billable > stated:
             print(f"{item.id}: {billable - stated} refunded units had never been billed")
@@ -336,7 +380,7 @@ class Collector:
             self.state.execute("INSERT INTO unsent VALUES (?, ?, ?, ?, NULL)", row)
 
     def doubt_about(self, item: Statement) -> str | None:
-        """Why it may have units that an option should leave off the bill."""
+        """Why it may have units that an option should leave off the bill, or hold."""
         options = self.options
         if item.hides_plans and options.skip_plan:
             return SKIP_REASON
@@ -345,7 +389,9 @@ class Collector:
         if options.free and meter_of(item) != COST:
             return FREE_REASON
         lacks_status = item.is_expired is None and options.skip_expired
-        return SKIP_REASON if lacks_status or (self.needs_split and not item.is_split) else None
+        if lacks_status or (self.needs_split and not item.is_split):
+            return SKIP_REASON
+        return UNKNOWN_MIX_REASON if options.hold_mixed and not item.is_split else None
 
     def reason_to_hold(self, item: Statement) -> str | None:
         options, meter = self.options, meter_of(item)
@@ -356,13 +402,19 @@ class Collector:
                 return f"no option names the meter {meter}; give --meter, --overage or --skip-meter"
             if options.prices[meter].only_overage and not item.is_split:
                 return f"--overage needs a period that is all in ledger format 6; {BILL_YOURSELF}"
-        return None if options.bill_held else item.doubt or self.doubt_about(item)
+        if item.id in options.bill_held:
+            return None
+        bills_all = ALL_HELD in options.bill_held
+        # A job that always gives --bill-held for other reasons must not undo its own --hold-mixed.
+        if item.mix and (options.hold_mixed or not bills_all):
+            return f"{item.mix}; {BILL_YOURSELF}, or give --bill-held with its ID"
+        return None if bills_all else item.doubt or self.doubt_about(item)
 
     def release_held(self) -> None:
         for item in self.held():
             if not self.reason_to_hold(item):
-                self.enqueue(item)
                 self.state.execute("DELETE FROM held WHERE id = ?", (item.id,))
+                self.admit(item)
 
     def collect(self) -> None:
         """Queues the statements that have become final since the last run: all of them, or none."""
@@ -376,14 +428,8 @@ class Collector:
             self.check_options(answer)
             self.release_held()
             for item in sorted(answer["items"], key=lambda item: float(item.until)):
-                if not state.execute("INSERT OR IGNORE INTO seen VALUES (?)", (item.id,)).rowcount:
-                    continue
-                if self.reason_to_hold(item):
-                    held = item._replace(doubt=self.doubt_about(item))
-                    row = item.id, options.workspace, json.dumps(held._asdict())
-                    state.execute("INSERT INTO held VALUES (?, ?, ?)", row)
-                else:
-                    self.enqueue(item)
+                if state.execute("INSERT OR IGNORE INTO seen VALUES (?)", (item.id,)).rowcount:
+                    self.admit(item)
             progress = options.workspace, answer["endedUntil"]
             state.execute("REPLACE INTO progress VALUES (?, ?)", progress)
         if self.queued_without_split:
@@ -583,8 +629,22 @@ def parse_options() -> argparse.Namespace:
         help=f"don't bill units used on this plan; {NO_PLAN} stands for no plan",
     )
     add("--skip-expired", action="store_true", help="don't bill customers who have expired")
-    add("--bill-held", action="store_true", help="bill statements that a --skip option has held")
-    add("--sent", metavar="ID", help="this statement has been billed")
+    add(
+        "--hold-mixed",
+        action="store_true",
+        help="hold statements that bill a plan other than their last, or take back more than they "
+        "bill",
+    )
+    add(
+        "--bill-held",
+        action="append",
+        nargs="?",
+        const=ALL_HELD,
+        default=[],
+        metavar="ID",
+        help="bill this held statement; without an ID, all that --hold-mixed doesn't keep",
+    )
+    add("--sent", action="append", default=[], metavar="ID", help="this statement has been billed")
     add("--resend", metavar="ID", help="Stripe has not received this statement")
     add("--stripe", default="https://api.stripe.com", metavar="URL")
     options = parser.parse_args()
@@ -602,8 +662,9 @@ def main() -> int:
         state = sqlite3.connect(options.state)
         state.executescript(TABLES)
         with state:
-            state.execute("DELETE FROM unsent WHERE id = ?", (options.sent,))
-            state.execute("DELETE FROM held WHERE id = ?", (options.sent,))
+            for name in options.sent:
+                state.execute("DELETE FROM unsent WHERE id = ?", (name,))
+                state.execute("DELETE FROM held WHERE id = ?", (name,))
             state.execute("UPDATE unsent SET in_doubt_since = NULL WHERE id = ?", (options.resend,))
         # Loading the system's certificates costs far more than a request.
         tls = ssl.create_default_context()

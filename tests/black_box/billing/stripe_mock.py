@@ -167,6 +167,7 @@ def statement(owner, until, lines, **fields):
     """Has the fields that a billing job reads."""
     item = {"id": f"stmt_{owner}_{until[:10]}", "customer": f"key_{owner}", "owner": owner}
     item |= {"until": until, "included": None, "credits": 0, "status": "active", "lines": lines}
+    item["plan"] = "pro"
     item["plans"] = [{"plan": i["plan"], "cost": i["cost"]} for i in lines if not i["adjustment"]]
     for total, parts in (("cost", "environments"), ("adjustments", "adjustmentsByEnvironment")):
         sums = collections.Counter()

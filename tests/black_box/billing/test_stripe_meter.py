@@ -157,7 +157,8 @@ class Split(MeterCase):
             self.use(owner, 400)
 
         self.begin("2025-11")
-        self.assertEqual(self.run_job(*options), "")
+        mixed = "^stmt_.*-100 units of 'basic'.*last plan is 'pro'\n$"
+        self.assertRegex(self.run_job(*options), mixed)
         expected = {
             "prepaid": {"2025-10": 100},
             "refunded": {"2025-09": 100, "2025-10": 300},

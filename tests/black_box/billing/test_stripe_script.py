@@ -3,6 +3,7 @@
 import base64
 import collections
 import contextlib
+import json
 import pathlib
 import sqlite3
 import tempfile
@@ -127,8 +128,8 @@ class Units(ScriptCase):
         self.add("debtor", line(400, overage=300))
         self.add("paid debt", line(50), line(0, late=True, prepaid=30, overage=-30))
         self.add("refunded", line(150), line(-400, late=True, prepaid=-300))
-        self.add("expired", line(9, "trial", "test"), status="expired")
-        self.assertEqual(self.run_job().stderr, "")
+        self.add("expired", line(9, "trial", "test"), status="expired", plan="trial")
+        self.assertRegex(self.run_job().stderr, "^stmt_paid debt.*30 more units of overage.*\n$")
         expected = {"prepaid": 100, "debtor": 400, "paid debt": 20, "refunded": 50, "expired": 9}
         self.assertEqual(self.billed(), expected)
 
@@ -226,6 +227,115 @@ class Units(ScriptCase):
             self.add_released(owner, line(100))
         self.assertIn("30 units come off", self.run_job("--f", "test", "--e", "api_usage").stdout)
         self.assertEqual(self.billed(), {"queued": 100, "refunded": 70})
+
+
+def named(warnings: str) -> list[str]:
+    """The owners of the statements that the lines begin with."""
+    return [one.split("_")[1] for one in warnings.splitlines()]
+
+
+class Mixed(ScriptCase):
+    def add_upgrade(self, owner: str) -> str:
+        return str(self.add(owner, line(5, "starter"), line(55))["id"])
+
+    def test_they_are_named_once_and_sent_as_they_are(self) -> None:
+        self.add_upgrade("upgraded")
+        self.add("idle since", line(5, "starter"))
+        self.add("old refund", line(-5, "starter", late=True), line(55))
+        self.add("top-up", line(0, late=True, prepaid=500, overage=-500))
+        self.add("hidden", line(-5, late=True, overage=-5), line(8))
+        done = self.run_job()
+        expected = [
+            "it has 5 units of 'starter' and 55 units of 'pro', and its last plan is 'pro'",
+            "it has 5 units of 'starter', and its last plan is 'pro'",
+            "it has -5 units of 'starter' and 55 units of 'pro', and its last plan is 'pro'",
+            "it takes back 500 more units than it bills",
+            "it takes back 5 more units of overage than it bills",
+        ]
+        self.assertEqual(
+            done.stderr.splitlines(),
+            [
+                f"{item['id']}: check the invoice, because {reason}"
+                for item, reason in zip(self.ledger.items, expected, strict=True)
+            ],
+        )
+        carried = "stmt_top-up_2025-10-01: 500 refunded units come off the next statement\n"
+        self.assertEqual(done.stdout, carried)
+        self.assertEqual(self.run_job("--hold-mixed").stderr, "")
+        billed = {"upgraded": 60, "idle since": 5, "old refund": 50, "hidden": 3}
+        self.assertEqual(self.billed(), billed)
+
+    def test_only_units_that_are_billed_count(self) -> None:
+        self.stripe.meters = {"mail": collections.Counter()}
+        self.add("trial", line(90, "trial"), line(1))
+        self.add("prepaid", line(9, "starter", prepaid=9), line(2))
+        self.add("free", line(9, "starter", "test"), line(3))
+        self.add("planless", line(4, None), plan=None)
+        self.add("small refund", line(1), end="09-01")
+        self.add("small refund", line(-1, late=True), line(6))
+        self.add("cancels out", line(9, "starter"), line(-9, "starter", None), line(6))
+        self.run_job("--hold-mixed", "--skip-plan", "trial", "--free", "test")
+        self.assertEqual(sorted(self.billed().values()), [1, 2, 3, 4, 5, 6])
+        for owner, overage in ("included", 0), ("beyond", 2):
+            used = [metered("emails", 9, plan="starter", overage=overage)]
+            self.add(
+                owner, line(7), end="10-02", meterLines=[*used, metered("emails", 5, overage=1)]
+            )
+        self.clock.move(24 * HOUR)
+        said = self.run_job("--hold-mixed", "--overage", "emails=mail", status=1).stderr
+        self.assertRegex(said, "^stmt_beyond_2025-10-02.emails: held, because it has 2 units.*\n$")
+        self.assertEqual(self.stripe.meters["mail"], {"included": 1})
+        self.assertEqual(self.billed()["beyond"], 7)
+
+    def test_each_is_held_until_it_is_settled_or_released(self) -> None:
+        first, second, released, _ = map(self.add_upgrade, ("a", "b", "released", "last"))
+        self.add("plain", line(7))
+        for more in ["--hold-mixed"], [], ["--hold-mixed", "--bill-held"], ["--bill-held", ""]:
+            said = self.run_job(*more, status=1).stderr
+            self.assertEqual(named(said), ["a", "b", "released", "last"])
+            self.assertEqual(self.billed(), {"plain": 7})
+        self.run_job("--sent", first, "--sent", second, status=1)
+        for _ in range(2):
+            self.run_job("--hold-mixed", "--bill-held", released, "--bill-held", first, status=1)
+            self.clock.move(25 * HOUR)  # Stripe no longer recognizes a duplicate
+        self.assertEqual(self.billed(), {"plain": 7, "released": 60})
+        self.run_job("--bill-held")
+        self.assertEqual(self.billed(), {"plain": 7, "released": 60, "last": 60})
+
+    def test_a_held_refund_comes_off_later_statements_only_if_it_is_released(self) -> None:
+        refund = line(-30, late=True)
+        settled, released = (self.add(one, refund, end="09-10")["id"] for one in ("a", "b"))
+        for owner in "a", "b":
+            self.add(owner, line(100))
+        self.assertEqual(self.run_job("--hold-mixed", status=1).stdout, "")
+        self.assertEqual(self.billed(), {"a": 100, "b": 100})
+        for owner in "a", "b":
+            self.add(owner, line(100), end="10-02")
+        self.clock.move(24 * HOUR)
+        self.run_job("--hold-mixed", "--sent", settled, "--bill-held", released)
+        self.assertEqual(self.billed(), {"a": 200, "b": 170})
+
+    def test_one_that_was_held_for_another_reason_is_still_judged(self) -> None:
+        self.stripe.meters = {"mail": collections.Counter()}
+        used = [metered("emails", 5, plan="starter"), metered("emails", 55)]
+        self.add("mixed", meterLines=used)
+        self.add("plain", meterLines=used[1:])
+        self.run_job(status=1)
+        # The script of 0.5.0 stored neither of these fields.
+        with contextlib.closing(sqlite3.connect(self.state)) as state, state:
+            for name, text in state.execute("SELECT id, statement FROM held").fetchall():
+                old = {k: v for k, v in json.loads(text).items() if k not in ("last_plan", "mix")}
+                state.execute("UPDATE held SET statement = ? WHERE id = ?", (json.dumps(old), name))
+        said = self.run_job("--hold-mixed", "--meter", "emails=mail", status=1).stderr
+        self.assertEqual(named(said), ["mixed"])
+        self.assertEqual(self.stripe.meters["mail"], {"plain": 55})
+
+    def test_one_that_doesnt_name_its_plans_is_held(self) -> None:
+        self.add_released("old", line(7))
+        self.assertIn("--hold-mixed needs", self.run_job("--hold-mixed", status=1).stderr)
+        self.assertEqual(self.billed(), {})
+        self.run_job("--hold-mixed", "--bill-held")
+        self.assertEqual(self.billed(), {"old": 7})
 
 
 class Sending(ScriptCase):
