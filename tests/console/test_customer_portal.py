@@ -137,12 +137,16 @@ class Products(PortalCase):
         self.assertEqual(self.verify(old)["code"], "wrong_resource")
         self.assertEqual(self.code_for_agent(old), "valid")
 
-        portal.get_by_role("button", name="Rotar Producción").click()
-        portal.get_by_role("button", name="Rotar clave").click()
+        portal.get_by_role("button", name="Renovar Producción").click()
+        dialog = portal.get_by_role("dialog", name="¿Renovar «Producción»?")
+        dialog.get_by_role("button", name="Renovar clave").click()
         new = portal.get_by_role("status", name="El nuevo token").inner_text()
         self.assertNotEqual(self.code_for_agent(old), "valid")
         self.assertEqual(self.code_for_agent(new), "valid")
         portal.get_by_role("button", name="El token está guardado").click()
+        portal.get_by_role("button", name="Producción", exact=True).click()
+        expect(portal.get_by_text("Token reemplazado")).to_be_visible()
+        expect(portal.get_by_role("main")).not_to_contain_text(re.compile("rota", re.I))
         portal.get_by_role("button", name="Revocar Producción").click()
         expect(portal.get_by_text("No se puede deshacer.")).to_be_visible()
         portal.get_by_role("button", name="Revocar clave").click()
@@ -247,7 +251,7 @@ class Refusals(PortalCase):
         self.key(owner=self.id(), account=account, quota={"limit": 10, "window": "30d"})
         for fields, sentence in (
             ({"locale": "en"}, "don’t allow another key. If you need a new token, rotate"),
-            ({"locale": "es"}, "no permiten otra clave. Si necesita un nuevo token, rote"),
+            ({"locale": "es"}, "no permiten otra clave. Si necesita un nuevo token, puede rotar"),
             ({"locale": "en", "rights": ["create"]}, "another key. Contact Hostreach"),
         ):
             with self.subTest(fields):

@@ -8,7 +8,7 @@ import { useReading, useWriting } from '../reading';
 import type { Key, KeyAndToken } from '../types';
 import { span } from './meter';
 import { oldTokens, overlapsUpTo } from './overlap';
-import { fill, nameOf, text } from './text';
+import { fill, nameOf, rotateVerb, text } from './text';
 import { Trouble } from './trouble';
 
 interface Properties {
@@ -62,7 +62,7 @@ export function RenewDialog({ item, maxGrace, onClose, onMade }: RenewProperties
     const answer = await write<KeyAndToken>(`keys/${item.id}:rotate`, options);
     if (answer) onMade(answer.body, grace);
   };
-  const title = text.dialogs.renewTitle(nameOf(item));
+  const title = text.dialogs.renewTitle(nameOf(item), rotateVerb());
   return (
     <Dialog title={title} onClose={onClose} onSubmit={() => void send()}>
       <p>
@@ -80,7 +80,7 @@ export function RenewDialog({ item, maxGrace, onClose, onMade }: RenewProperties
         />
       )}
       <Trouble problem={problem} change again={() => void send()} />
-      <Actions {...{ busy, onClose }} label={text.dialogs.renewSubmit} />
+      <Actions {...{ busy, onClose }} label={text.dialogs.renewSubmit(rotateVerb())} />
     </Dialog>
   );
 }

@@ -18,7 +18,7 @@ import { NewKey } from './new_key';
 import { OriginsDialog } from './origins';
 import { Reveal } from './reveal';
 import { findSession, isOver, type Session } from './session';
-import { months, nameOf, text, withoutPlus } from './text';
+import { months, nameOf, rotateVerb, text, withoutPlus } from './text';
 import { Trouble } from './trouble';
 
 const pageSize = 50;
@@ -214,8 +214,8 @@ function Old({ keys }: { keys: Key[] }): ReactElement | null {
       <Icon name="clock" />
       <span>
         {old.length > 1
-          ? text.list.manyOld(old.length)
-          : text.list.old(nameOf(first), months(ageOf(first)))}
+          ? text.list.manyOld(old.length, rotateVerb())
+          : text.list.old(nameOf(first), months(ageOf(first)), rotateVerb())}
       </span>
     </p>
   );

@@ -9,7 +9,7 @@ import type { KeyAndToken } from '../types';
 import { Deadline } from './meter';
 import { overlapEnd } from './overlap';
 import { session, type Right } from './session';
-import { fill, text } from './text';
+import { fill, rotateVerb, text } from './text';
 import { Trouble } from './trouble';
 
 interface Properties {
@@ -95,7 +95,7 @@ function Lost({ id, grace = '0s', mayRenew, onMade, onDone }: LostProperties): R
   };
   return (
     <Dialog title={text.reveal.lostTitle} onClose={onDone} firm>
-      <p>{mayRenew ? text.reveal.lost : text.reveal.lostForGood}</p>
+      <p>{mayRenew ? text.reveal.lost(rotateVerb()) : text.reveal.lostForGood}</p>
       <Trouble problem={problem} change again={() => void renew()} />
       <div className="actions">
         <button type="button" onClick={onDone}>
@@ -103,7 +103,7 @@ function Lost({ id, grace = '0s', mayRenew, onMade, onDone }: LostProperties): R
         </button>
         {mayRenew && (
           <button type="button" className="primary" disabled={busy} onClick={() => void renew()}>
-            {text.dialogs.renewSubmit}
+            {text.dialogs.renewSubmit(rotateVerb())}
           </button>
         )}
       </div>

@@ -5,7 +5,7 @@ import type { Problem } from '../api';
 import { Icon } from '../parts/icons';
 import { useShared } from '../store';
 import { isOver, session } from './session';
-import { text } from './text';
+import { rotateVerb, text } from './text';
 
 function sentence({ status, rule, message }: Problem, { change, unreadable }: Properties): string {
   const texts = text.problem;
@@ -20,7 +20,8 @@ function sentence({ status, rule, message }: Problem, { change, unreadable }: Pr
   if (rule === 'too_many_new_keys') return texts.tooManyNewKeys;
   if (rule === 'quota_not_shared') {
     const mayRenew = session.value?.rights.includes('rotate');
-    return `${texts.noFurtherKey} ${mayRenew ? texts.renewInstead : texts.contact(company)}`;
+    const remedy = mayRenew ? texts.renewInstead(rotateVerb()) : texts.contact(company);
+    return `${texts.noFurtherKey} ${remedy}`;
   }
   if (rule === 'key_revoked') return texts.revoked;
   if (status === 0) return texts.noAnswer;

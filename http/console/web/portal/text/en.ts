@@ -96,10 +96,10 @@ export const en = {
     readOnly: 'This view is read-only.',
     emptyNoCreate: 'Keys of this account will be listed here.',
     replace: 'To replace a key: create a new one, switch your program to it, revoke the old one.',
-    old: (name: string, age: string) =>
-      `“${name}” is ${age} old. Rotate keys every 3 to 6 months.`,
-    manyOld: (value: number) =>
-      `${value} keys are more than 6 months old. Rotate keys every 3 to 6 months.`,
+    old: (name: string, age: string, verb: string) =>
+      `“${name}” is ${age} old. ${verb} keys every 3 to 6 months.`,
+    manyOld: (value: number, verb: string) =>
+      `${value} keys are more than 6 months old. ${verb} keys every 3 to 6 months.`,
     showRevoked: (value: number) => `Show ${count(value, 'revoked key', 'revoked keys')}`,
     hideRevoked: 'Hide revoked keys',
   },
@@ -116,7 +116,7 @@ export const en = {
   },
   details: {
     created: 'Created',
-    renewed: 'Rotated',
+    renewed: 'Token replaced',
     expires: 'Expires',
     requests: 'Requests',
     period: 'Period',
@@ -182,16 +182,17 @@ export const en = {
     manual: 'The browser did not allow copying. The token is selected: press Ctrl+C or ⌘C.',
     done: 'I have stored the token',
     lostTitle: 'The key was created, but its token was lost on the way',
-    lost: 'The connection broke before the token arrived. Rotate the key to get a new one.',
+    lost: (verb: string) =>
+      `The connection broke before the token arrived. ${verb} the key to get a new one.`,
     lostForGood:
       'The connection broke before the token arrived. Revoke the key and create another.',
   },
   dialogs: {
     used: 'It was last used {time}.',
     neverUsed: 'It has never been used.',
-    renewTitle: (name: string) => `Rotate “${name}”?`,
+    renewTitle: (name: string, verb: string) => `${verb} “${name}”?`,
     renew: 'The key gets a new token, and the old one stops working at once.',
-    renewSubmit: 'Rotate key',
+    renewSubmit: (verb: string) => `${verb} key`,
     revokeTitle: (name: string) => `Revoke “${name}”?`,
     refused: 'Programs that use it are denied at once.',
     final: 'This can’t be undone.',
@@ -245,7 +246,8 @@ export const en = {
     ownerExpired: 'Your access has ended, so you can’t get a new key.',
     tooManyNewKeys: 'You have created too many keys recently. Try again later.',
     noFurtherKey: 'Your limits don’t allow another key.',
-    renewInstead: 'If you need a new token, rotate the key you have.',
+    renewInstead: (verb: string) =>
+      `If you need a new token, ${verb.toLowerCase()} the key you have.`,
     contact: (company: string) => `Contact ${company} for help.`,
     revoked: 'This key was already revoked.',
     broken: 'This page has stopped working.',

@@ -95,10 +95,11 @@ export const es: typeof en = {
     readOnly: 'Esta vista es de solo lectura.',
     emptyNoCreate: 'Aquí aparecerán las claves de esta cuenta.',
     replace: 'Para reemplazar una clave: crear otra, usarla en el programa y revocar la anterior.',
-    old: (name: string, age: string) =>
-      `«${name}» tiene ${age}. Conviene rotar las claves cada 3 a 6 meses.`,
-    manyOld: (value: number) =>
-      `${value} claves tienen más de 6 meses. Conviene rotarlas cada 3 a 6 meses.`,
+    old: (name: string, age: string, verb: string) =>
+      `«${name}» tiene ${age}. Conviene ${verb.toLowerCase()} las claves cada 3 a 6 meses.`,
+    manyOld: (value: number, verb: string) =>
+      `${value} claves tienen más de 6 meses. ` +
+      `Conviene ${verb.toLowerCase()} las claves cada 3 a 6 meses.`,
     showRevoked: (value: number) => `Mostrar ${count(value, 'clave revocada', 'claves revocadas')}`,
     hideRevoked: 'Ocultar las claves revocadas',
   },
@@ -115,7 +116,7 @@ export const es: typeof en = {
   },
   details: {
     created: 'Creada',
-    renewed: 'Rotada',
+    renewed: 'Token reemplazado',
     expires: 'Caduca',
     requests: 'Solicitudes',
     period: 'Período',
@@ -181,16 +182,18 @@ export const es: typeof en = {
     manual: 'El navegador no permitió copiar. El token está seleccionado: Ctrl+C o ⌘C lo copia.',
     done: 'El token está guardado',
     lostTitle: 'La clave se creó, pero su token se perdió en el camino',
-    lost: 'La conexión se cortó antes de recibir el token. Al rotar la clave se obtiene otro.',
+    lost: (verb: string) =>
+      'La conexión se cortó antes de recibir el token. ' +
+      `Al ${verb.toLowerCase()} la clave se obtiene otro.`,
     lostForGood:
       'La conexión se cortó antes de recibir el token. Hay que revocar la clave y crear otra.',
   },
   dialogs: {
     used: 'Último uso: {time}.',
     neverUsed: 'Nunca se usó.',
-    renewTitle: (name: string) => `¿Rotar «${name}»?`,
+    renewTitle: (name: string, verb: string) => `¿${verb} «${name}»?`,
     renew: 'La clave recibe un nuevo token y el anterior deja de funcionar al instante.',
-    renewSubmit: 'Rotar clave',
+    renewSubmit: (verb: string) => `${verb} clave`,
     revokeTitle: (name: string) => `¿Revocar «${name}»?`,
     refused: 'Los programas que la usan dejarán de funcionar al instante.',
     final: 'No se puede deshacer.',
@@ -244,7 +247,8 @@ export const es: typeof en = {
     ownerExpired: 'Su acceso ha terminado: no puede obtener otra clave.',
     tooManyNewKeys: 'Ha creado demasiadas claves en poco tiempo. Inténtelo más tarde.',
     noFurtherKey: 'Sus límites no permiten otra clave.',
-    renewInstead: 'Si necesita un nuevo token, rote la clave que ya tiene.',
+    renewInstead: (verb: string) =>
+      `Si necesita un nuevo token, puede ${verb.toLowerCase()} la clave que ya tiene.`,
     contact: (company: string) => `Para obtener ayuda, contacte con ${company}.`,
     revoked: 'Esta clave ya estaba revocada.',
     broken: 'Esta página dejó de funcionar.',

@@ -32,6 +32,12 @@ export function chooseTexts({ locale, texts, workspace }: Wording): void {
   document.title = `${labels.title} · ${workspace.name}`;
 }
 
+// The company's word for rotating, in dialogs and advice. A longer label wouldn't fit a sentence.
+export function rotateVerb(): string {
+  const { rotate } = text.labels;
+  return /^\S+$/.test(rotate) ? rotate : (language === 'es' ? es : en).labels.rotate;
+}
+
 // "7 months"
 export function months(milliseconds: number): string {
   const format = { style: 'unit', unit: 'month', unitDisplay: 'long' } as const;
