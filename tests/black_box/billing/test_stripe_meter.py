@@ -168,3 +168,28 @@ class Split(MeterCase):
             "late": {"2025-09": 10, "2025-10": 400},
         }
         self.assertEqual(self.stripe.invoices(), expected)
+
+
+class Overage(MeterCase):
+    def test_a_quota_and_a_named_quota_bill_the_same_overage(self):
+        options = (*START, "--overage", "cost=api_usage", "--hold-mixed")
+        terms = quota(100, "month", overage=80)
+        named = {"monthly": terms | {"kind": "quota", "meter": "cost"}}
+        for kind, limits in ("plain", {"quota": terms}), ("named", {"namedLimits": named}):
+            for slug in kind, f"{kind}-later":
+                self.expect(self.root.post(f"{self.shop}/plans", {"slug": slug} | limits), 201)
+            for owner in kind, f"{kind}-moved":
+                self.put(owner, plan=kind)
+                self.do(owner, "credit", units=20)
+                self.spend(self.key(self.home, owner=owner), 150)
+            self.put(f"{kind}-moved", 200, plan=f"{kind}-later")
+            self.use(f"{kind}-moved", 5)
+
+        self.begin("2025-10")
+        held = self.run_job(*options, status=1).splitlines()
+        self.assertEqual(["held, because it has" in one for one in held], [True, True])
+        expected = dict.fromkeys(("plain", "named"), {"2025-09": 30})
+        self.assertEqual(self.stripe.invoices(), expected)
+        self.run_job(*options, *(f"--bill-held={one.partition(':')[0]}" for one in held))
+        expected |= dict.fromkeys(("plain-moved", "named-moved"), {"2025-09": 35})
+        self.assertEqual(self.stripe.invoices(), expected)
