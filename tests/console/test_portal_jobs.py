@@ -266,6 +266,45 @@ class Customer(PortalJobCase):
         self.assertEqual(self.code(token, origin=SHOP), "valid")
         self.assertEqual(self.code(token), "origin_not_allowed")
 
+    def test_the_overage_of_a_quota_is_shown_and_can_be_capped(self):
+        customer, quota = f"{HOME}/customers/ada", {"limit": 100, "window": "month", "overage": 80}
+        daily = {"daily": {"kind": "quota", "meter": "cost", "limit": 900, "window": "day"}}
+        self.assertEqual(
+            self.root.put(customer, {"quota": quota, "namedLimits": daily}).status, 201
+        )
+        self.key(owner="ada")
+        self.root.post(f"{customer}:credit", {"units": 20})
+        self.root.post(f"{customer}:charge", {"cost": 150})
+        page = self.open(owner="ada")
+        card = page.get_by_role("region", name="Your usage")
+        for said in ("150 of 120 used", "Overage: 30 (at most 80)", "20 from credits"):
+            expect(card).to_contain_text(said)
+        expect(page.get_by_text("In overage")).to_be_visible()
+        expect(page.get_by_text(re.compile("denied|used up"))).to_have_count(0)
+        self.screenshot(page, "portal-overage")
+        phone = self.open(context=self.context(**PHONE), owner="ada")
+        for said in ("Consumo: 150 de 120", "Exceso: 30 (hasta 80)", "Con exceso"):
+            expect(phone.get_by_text(said)).to_be_visible()
+        expect(phone.get_by_text(re.compile("deniegan|agotada"))).to_have_count(0)
+        self.assertEqual(phone.evaluate(TOO_WIDE), 0)
+        self.screenshot(phone, "portal-overage-phone")
+
+        for cap, most in (("30", "at most 30"), ("0", "no more is allowed"), ("", "at most 80")):
+            page.get_by_role("button", name="Overage cap").click()
+            page.get_by_role("textbox", name="Overage cap").fill(cap)
+            page.get_by_role("button", name="Save").click()
+            expect(card).to_contain_text(f"Overage: 30 ({most})")
+            expect(card).to_contain_text("150 of 120 used")
+            expect(card.get_by_text("Raise it to continue")).to_have_count(1 if cap else 0)
+        self.root.post(f"{customer}:charge", {"cost": 57})
+        page.reload()
+        for said in ("207 of 120 used", "Overage: 87 (no more", "denied until it resets"):
+            expect(card).to_contain_text(said)
+        self.root.patch(customer, {"quota": {"overage": "unlimited"}})
+        page.reload()
+        expect(card).to_contain_text("Overage: 87 (unlimited)")
+        expect(card).not_to_contain_text("denied")
+
     def test_a_used_up_account_in_spanish_on_a_phone(self):
         self.code(self.owned("Sincronización" * 12, allowedOrigins=[SHOP]), cost=100, origin=SHOP)
         page = self.open(context=self.context(**PHONE), rights=RIGHTS)

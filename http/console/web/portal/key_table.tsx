@@ -89,7 +89,7 @@ function Name({ of, isOpen, toggle, session }: NameProperties): ReactElement {
         <Hint hint={of.hint} />
         {session.environments.length > 1 && <span className="tag">{of.environment}</span>}
         {isFree(of, session) && <span className="tag">{text.quota.free}</span>}
-        <Status of={of} />
+        <Status {...{ of, session }} />
       </div>
     </>
   );
@@ -147,10 +147,16 @@ function reachOf({ resource }: Key, { resources }: Session): string {
 
 const soon = 7 * 24 * 3600e3;
 
+function isInOverage({ meters, customer }: Session): boolean {
+  const quotas = [meters?.[0]?.quota, ...Object.values(customer?.namedLimits ?? {})];
+  return quotas.some((one) => one?.overageUsed);
+}
+
 // Why an active key is refused, or soon will be.
-function warningOf({ health }: Key): [words: string, isRefused: boolean] | null {
+function warningOf({ health }: Key, session: Session): [words: string, isRefused: boolean] | null {
   const state = health?.state ?? '';
   if (state.endsWith('quota_used_up')) return [text.status.spent, true];
+  if (state === 'account_quota_near' && isInOverage(session)) return [text.status.overage, false];
   if (state.endsWith('quota_near')) return [text.status.near, false];
   if (state === 'old_secret_in_use') return [text.status.oldInUse, false];
   if (state !== 'refused') return null;
@@ -159,7 +165,7 @@ function warningOf({ health }: Key): [words: string, isRefused: boolean] | null 
 }
 
 // A healthy key needs no word.
-function Status({ of }: { of: Key }): ReactElement | null {
+function Status({ of, session }: { of: Key; session: Session }): ReactElement | null {
   if (of.status === 'active' && of.accountSuspendedAt) {
     return <span className="status suspended">{text.status.suspended}</span>;
   }
@@ -169,7 +175,7 @@ function Status({ of }: { of: Key }): ReactElement | null {
   if (of.status !== 'active') {
     return <span className={`status ${of.status}`}>{text.status[of.status]}</span>;
   }
-  const [warning, isRefused] = warningOf(of) ?? [];
+  const [warning, isRefused] = warningOf(of, session) ?? [];
   return (
     <>
       {warning && <span className={`status ${isRefused ? 'revoked' : 'expiring'}`}>{warning}</span>}

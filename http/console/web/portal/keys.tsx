@@ -178,6 +178,8 @@ function Meters({ session, keys, start }: MeterProperties): ReactElement | null 
       </p>
     );
   };
+  // A customer's `quota` is the main quota of `cost`, so its card has that meter's cap.
+  const isOnQuota = (meter: string): boolean => meter === 'cost' && !!meters[0]?.quota;
   return (
     <>
       <section className="allowances" aria-label={text.quota.usage}>
@@ -188,14 +190,20 @@ function Meters({ session, keys, start }: MeterProperties): ReactElement | null 
             words={text.quota}
             namesKeys={one.keys < keys}
             customer={at === 0 ? customer : null}
-          />
+          >
+            {at === 0 && isOnQuota('cost') && capButton('cost')}
+          </MeterCard>
         ))}
       </section>
       {metersTotal > meters.length && (
         <p className="muted small beneath">{text.quota.some(meters.length, metersTotal)}</p>
       )}
       <div className="allowances">
-        <NamedMeters of={customer ?? {}} words={text.quota} below={capButton} />
+        <NamedMeters
+          of={customer ?? {}}
+          words={text.quota}
+          below={(meter) => !isOnQuota(meter) && capButton(meter)}
+        />
       </div>
       {customer?.statements && <Statements />}
     </>

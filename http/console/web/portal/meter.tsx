@@ -1,15 +1,18 @@
 // A plan, how much of its quota is used, and when that resets. The console's preview shows it too,
 // so it gets its texts from the caller.
 
-import type { ReactElement } from 'react';
-import type { Anchor, LimitsInForce } from '../schema';
+import type { ReactElement, ReactNode } from 'react';
+import type { Anchor, LimitsInForce, NamedLimitInForce } from '../schema';
 import { clock, date, exact, fill, language, number } from '../text/formats';
 import type { Quota, Window } from '../types';
 import type { en } from './text/en';
 
+// What a customer's `quota` and a named quota both say.
+type Standing = Pick<NamedLimitInForce, 'remaining' | 'overage' | 'overageUsed' | 'resetsAt'>;
+
 export interface Meter {
   plan: string | null;
-  quota: Quota | null;
+  quota: (Quota & Standing) | null;
   rateLimit: Window | null;
   suspended: boolean;
   // How many of the customer's keys draw on it, and the names of the first few.
@@ -81,6 +84,26 @@ export const splitOf = (units: Split | null | undefined, words: Words): string =
     .flatMap((part) => (units?.[part] ? unbroken(`${number(units[part]!)} ${words[part]}`) : []))
     .join(' · ');
 
+export const overageText = (units: number | string, words: Words): string =>
+  typeof units === 'number' ? words.most(number(units)) : words.unlimited;
+
+export function isSpent({ remaining = 1, overage, overageUsed = 0 }: Standing): boolean {
+  return remaining <= 0 && overage !== 'unlimited' && overageUsed >= Number(overage ?? 0);
+}
+
+export function overageLine(of: Standing, words: Words): ReactNode {
+  const { overage, overageUsed = 0 } = of;
+  const most = overageUsed > Number(overage ?? 0) ? words.noMore : overageText(overage ?? 0, words);
+  return !!(overage || overageUsed) && <p>{`${words.extra}: ${number(overageUsed)} (${most})`}</p>;
+}
+
+export function denialLine(of: Standing, words: Words, own?: Cap): ReactNode {
+  // Only the main quota has an overage, and a higher cap helps only if the seller's has room.
+  const isCapped = own && of.overage !== undefined && !isSpent({ ...of, overage: own.most });
+  const why = isCapped ? words.capped : of.resetsAt ? words.spentUntilReset : words.spent;
+  return isSpent(of) && <p className="error">{why}</p>;
+}
+
 interface Properties {
   of: Meter;
   words: Words;
@@ -88,9 +111,10 @@ interface Properties {
   namesKeys?: boolean;
   // Set if it is the meter of a customer as a whole.
   customer?: Customer | null;
+  children?: ReactNode;
 }
 
-export function MeterCard({ of, words, namesKeys, customer }: Properties): ReactElement {
+export function MeterCard({ of, words, namesKeys, customer, children }: Properties): ReactElement {
   const { plan, quota, rateLimit, suspended, keys, keyNames } = of;
   const { status, nextPlan, nextPlanAt, expiresAt, keyRateLimit, paid } = customer ?? {};
   const split = splitOf(paid, words);
@@ -100,6 +124,7 @@ export function MeterCard({ of, words, namesKeys, customer }: Properties): React
     keyRateLimit && words.mostPerKey(terms(keyRateLimit, words)),
   ];
   const hasExpired = status === 'expired';
+  const cap = customer?.caps?.find(({ meter }) => meter === 'cost');
   return (
     <div className="allowance">
       <div className="row">
@@ -107,6 +132,7 @@ export function MeterCard({ of, words, namesKeys, customer }: Properties): React
         <p className="muted small">{limits.filter(Boolean).join(' · ')}</p>
       </div>
       {quota && <Gauge {...shareOf(quota, paid)} words={words} label={words.limit} />}
+      {quota && overageLine(quota, words)}
       {split && <p className="muted">{`${words.period} ${split}`}</p>}
       {suspended && <p className="error">{words.suspended}</p>}
       {expiresAt && (
@@ -117,15 +143,14 @@ export function MeterCard({ of, words, namesKeys, customer }: Properties): React
       {nextPlanAt && (
         <p>{fill(words.nextPlan, { plan: nextPlan, time: <Deadline at={nextPlanAt} /> })}</p>
       )}
-      {!suspended && !hasExpired && quota && quota.remaining <= 0 && (
-        <p className="error">{quota.resetsAt ? words.spentUntilReset : words.spent}</p>
-      )}
+      {!suspended && !hasExpired && quota && denialLine(quota, words, cap)}
       {namesKeys && keys > 0 && (
         <p className="muted small">
           {words.usedBy} {keyNames.join(', ')}
           {keys > keyNames.length && ` +${number(keys - keyNames.length)}`}
         </p>
       )}
+      {children}
     </div>
   );
 }
@@ -139,8 +164,10 @@ interface Share {
   credits?: number;
 }
 
-function shareOf(of: Quota, paid: Paid): Share {
-  const { limit, remaining, resetsAt } = of;
+function shareOf(of: Quota & Standing, paid: Paid): Share {
+  const { limit, overageUsed, resetsAt } = of;
+  // The server's `remaining` stays at 0 during overage.
+  const remaining = overageUsed ? -overageUsed : of.remaining;
   // Negative credits are a debt, which `remaining` already counts as used.
   let credits = Math.max(of.credits ?? 0, 0);
   // A balance omits spent credits. The statement has them, if it counts the same other units.
@@ -148,7 +175,7 @@ function shareOf(of: Quota, paid: Paid): Share {
     credits += paid.fromCredits;
   }
   const total = limit + credits;
-  return { used: total - remaining, total, spent: remaining <= 0, resetsAt, credits };
+  return { used: total - remaining, total, spent: isSpent(of), resetsAt, credits };
 }
 
 export function Gauge(of: Share & { words: Words; label: string }): ReactElement {

@@ -3,23 +3,19 @@
 import { Fragment, type ReactElement, type ReactNode } from 'react';
 import type { NamedLimit, NamedLimitInForce } from '../schema';
 import { number } from '../text/formats';
-import { Gauge, splitOf, terms, type Cap, type NamedTerms, type Words } from './meter';
+import { denialLine, Gauge, isSpent, overageLine, splitOf, terms } from './meter';
+import type { Cap, NamedTerms, Words } from './meter';
+
+export { isSpent, overageText } from './meter';
 
 export const meterName = (meter: string, words: Words): string =>
   meter === 'checks' || meter === 'cost' ? words[meter] : meter;
-
-export const overageText = (units: number | string, words: Words): string =>
-  typeof units === 'number' ? words.most(number(units)) : words.unlimited;
 
 export function limitText(of: NamedLimit, words: Words): string {
   const size = terms({ ...of, window: of.window === 'never' ? '' : of.window }, words);
   if (of.kind === 'quota') return size;
   const except = of.except?.length ? ` (${words.except} ${of.except.join(', ')})` : '';
   return (of.per === 'key' ? words.mostPerKey : words.most)(size) + except;
-}
-
-export function isSpent({ remaining = 1, overage, overageUsed = 0 }: NamedLimitInForce): boolean {
-  return remaining <= 0 && overage !== 'unlimited' && overageUsed >= Number(overage ?? 0);
 }
 
 interface Properties {
@@ -52,12 +48,8 @@ export function NamedMeters({ of, words, below }: Properties): ReactElement {
 }
 
 function limitRows(name: string, of: NamedLimitInForce, words: Words, own?: Cap): ReactElement {
-  const { used, limit: total, resetsAt, overage, overageUsed = 0 } = of;
+  const { used, limit: total, resetsAt } = of;
   const spent = isSpent(of);
-  // Only the main quota has an overage, and a higher cap helps only if the seller's has room.
-  const isCapped = own && overage !== undefined && !isSpent({ ...of, overage: own.most });
-  const why = isCapped ? words.capped : resetsAt ? words.spentUntilReset : words.spent;
-  const most = overageUsed > Number(overage ?? 0) ? words.noMore : overageText(overage ?? 0, words);
   return (
     <Fragment key={name}>
       <div className="row">
@@ -65,8 +57,8 @@ function limitRows(name: string, of: NamedLimitInForce, words: Words, own?: Cap)
         <p className="muted small">{limitText(of, words)}</p>
       </div>
       {used !== undefined && <Gauge {...{ used, total, spent, resetsAt, words }} label={name} />}
-      {!!(overage || overageUsed) && <p>{`${words.extra}: ${number(overageUsed)} (${most})`}</p>}
-      {spent && <p className="error">{why}</p>}
+      {overageLine(of, words)}
+      {denialLine(of, words, own)}
     </Fragment>
   );
 }

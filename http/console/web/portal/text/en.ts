@@ -106,6 +106,7 @@ export const en = {
   status: {
     spent: 'Quota used up',
     near: 'Quota nearly used up',
+    overage: 'In overage',
     refused: 'Being denied',
     oldInUse: 'Old token still in use',
     suspended: 'Suspended',

@@ -106,6 +106,7 @@ export const es: typeof en = {
   status: {
     spent: 'Cuota agotada',
     near: 'Cuota casi agotada',
+    overage: 'Con exceso',
     refused: 'Con denegaciones',
     oldInUse: 'El token anterior sigue en uso',
     suspended: 'Suspendida',
