@@ -30,9 +30,11 @@ class Persistent:
         self.nodes, self.token, self.turn = nodes, token, first
         self.clients, self.calls, self.retries = {}, 0, collections.Counter()
 
-    def ask(self, method, path, body=None, expected=(200,), at_least=None, node=None):
+    def ask(self, method, path, body=None, expected=(200,), at_least=None, node=None, headers=()):
         """The answer; of `node` alone, or of whichever takes it."""
-        headers = {"Idempotency-Key": secrets.token_hex(12)} if method == "POST" else {}
+        headers = dict(headers)
+        if method == "POST":
+            headers["Idempotency-Key"] = secrets.token_hex(12)
         if at_least is not None:
             headers["X-Ledger-At-Least"] = str(at_least)
         self.calls += 1

@@ -3,12 +3,15 @@
 They do so side by side and after an upgrade, in the highest format of the release.
 """
 
+import collections
+import random
 import tempfile
 import time
 import unittest
 from collections.abc import Iterator
 from typing import Any
 
+from harness.budget import SEED, budget
 from harness.cases import rfc3339
 from harness.cluster import Cluster, Node
 from harness.moved_clock import DAY, QUIET_MOMENT, MovedClock
@@ -28,6 +31,7 @@ PLANS = {
     "prepaid": {"limit": 0, "window": None},
 }
 SPLIT = "fromPlan", "fromCredits", "overage"
+WITH_RECEIPT = {"X-Keyledger-Receipt": "true"}
 
 # For each customer: an action, its argument, and the units that then remain. None stands where
 # 0.4.0 is wrong: the result may depend on the leader there, but all nodes must show the same.
@@ -181,21 +185,36 @@ class SteadyNode(RunsProgram, Node):
     pass
 
 
-class MixedPair(Cluster):
-    """A released voter and one of today, with one clock."""
+class MixedVoters(Cluster):
+    """Released voters and today's alternate, with one clock."""
 
-    def __init__(self, release: Program, clock: MovedClock) -> None:
+    def __init__(self, release: Program, clock: MovedClock, voters: int) -> None:
         self.release, self.clock = release, clock
-        super().__init__(2)
+        super().__init__(voters)
 
     def make_node(self) -> Node:
         node = SteadyNode()
-        node.program = TODAY if self.nodes else self.release
+        node.program = TODAY if len(self.nodes) % 2 else self.release
         node.environment = self.clock.environment
         return node
 
 
-class MixedCluster(Billing):
+class Leaders(Billing):
+    def open_cluster(self, voters: int) -> list[Node]:
+        clock = MovedClock(self.enterContext(tempfile.TemporaryDirectory()), QUIET_MOMENT)
+        cluster = MixedVoters(self.release, clock, voters)
+        self.addCleanup(cluster.close)
+        self.open_shop(cluster.nodes, clock)
+        return cluster.nodes
+
+    def verify_each_other(self, old: Node, new: Node) -> None:
+        """The way back stays open: the release derives the rows that today's program has stored."""
+        self.assertEqual(self.read("/v1/cluster", new)["format"], self.release.format)
+        for node in self.nodes:
+            node.stop()
+        old.run("audit", "verify", "--data", new.data, "--derived")
+        new.run("audit", "verify", "--data", old.data, "--derived")
+
     def hand_over(self, node: Server) -> Any:
         """Returns the term in which the node leads."""
 
@@ -215,6 +234,8 @@ class MixedCluster(Billing):
             yield position
             self.assertEqual(self.hand_over(node), term, node.log_tail())
 
+
+class MixedCluster(Leaders):
     def end_month_under(self, node: Server) -> None:
         """A leader steps down if it sees the clock jump before it hears that the other's has."""
         for _ in range(8):
@@ -225,11 +246,7 @@ class MixedCluster(Billing):
         self.fail(f"the node never led throughout a month's end:\n{node.log_tail()}")
 
     def test_all_nodes_agree_whichever_version_leads(self) -> None:
-        clock = MovedClock(self.enterContext(tempfile.TemporaryDirectory()), QUIET_MOMENT)
-        cluster = MixedPair(self.release, clock)
-        self.addCleanup(cluster.close)
-        old, new = cluster.nodes
-        self.open_shop(cluster.nodes, clock)
+        old, new = self.open_cluster(2)
         # Each version continues its own first month, and that of the other.
         for leader in self.leaders():
             for successor in 0, 1:
@@ -244,15 +261,110 @@ class MixedCluster(Billing):
             self.assertEqual(list(differences(*statements)), [])
             for owner in self.keys:
                 self.balance(owner)
-        self.assertEqual(self.read("/v1/cluster", new)["format"], self.release.format)
-        for node in old, new:
-            node.stop()
-        # The way back stays open: the release derives the same rows as today's program has stored.
-        old.run("audit", "verify", "--data", new.data, "--derived")
-        new.run("audit", "verify", "--data", old.data, "--derived")
+        self.verify_each_other(old, new)
+
+
+class RandomHistory(Leaders):
+    """Leaders of different versions may decide differently, but every node must follow them.
+
+    The customer `plain` has a `quota`, and `cost` and `emails` have a named quota with overage on
+    the meter of their name. Each moves between a small and a large plan of their own.
+    """
+
+    OWNERS = ("plain", "cost", "emails")
+    LIMITS = (40, 150)
+    ACTIONS = ("check", "check", "charge", "charge", "credit", "plan", "refund", "receipt")
+
+    def open_plans(self, owner: str) -> None:
+        for limit in self.LIMITS:
+            quota = {"limit": limit, "window": "month"}
+            named = {"monthly": quota | {"kind": "quota", "meter": owner, "overage": 80}}
+            terms = {"quota": quota} if owner == "plain" else {"namedLimits": named}
+            self.ask("POST", f"{HOME}/plans", {"slug": f"{owner}-{limit}"} | terms, (201,))
+
+    def step(self, owner: str, action: str, units: int) -> None:
+        """`used` has a customer's units, and `receipts` those of checks that can be taken back."""
+        if action == "plan":
+            self.act(owner, action, f"{owner.partition('-')[0]}-{units}")
+            return
+        key, receipts = self.keys[owner], self.receipts[owner]
+        if action == "refund":
+            units = min(units, self.used[owner])
+        amount = {"cost": 0, "meters": {owner: units}} if owner == "emails" else {"cost": units}
+        if action == "credit":
+            body = {"units": units} | ({"meter": owner} if owner == "emails" else {})
+            self.ask("POST", f"{HOME}/customers/{owner}:credit", body)
+        elif action == "check":
+            body = {"token": key.token} | amount
+            verdict = self.ask("POST", "/v1/verify", body, headers=WITH_RECEIPT).json
+            if not verdict["valid"]:
+                self.assertEqual(verdict["code"], "quota_exceeded")
+                return
+            receipts.append((verdict["receipt"], units))
+            self.used[owner] += units
+        elif action == "charge":
+            self.ask("POST", f"/v1/keys/{key.id}:charge", amount)
+            self.used[owner] += units
+        elif action == "refund" and units:
+            self.ask("POST", f"/v1/keys/{key.id}:refund", amount)
+            self.used[owner] -= units
+            receipts.clear()  # it may have taken their units
+        elif action == "receipt" and receipts:
+            receipt, units = receipts.pop(self.dice.randrange(len(receipts)))
+            self.ask("POST", "/v1/verify:refund", {"receipt": receipt})
+            self.used[owner] -= units
+
+    def agreed(self, path: str, field: str) -> Any:
+        """A leader pays some debts a moment later, which can be between two of the reads."""
+        found: list[str] = []
+
+        def agree() -> Any:
+            old, *others = (self.read(path, node)[field] for node in self.nodes)
+            found[:] = (one for other in others for one in differences(old, other))
+            return not found and [old]
+
+        try:
+            return eventually(agree, 10, f"agreement on {path}")[0]
+        except AssertionError as error:
+            self.fail(f"{error}: {found}")
+
+    def take_turn(self) -> None:
+        small, large = self.LIMITS
+        # Here the versions decide differently: 0.5.0 returns credits that the check never spent.
+        upgrade = [("plan", small), ("credit", 90), ("check", small + 90), ("plan", large)]
+        upgrade += [("check", 15), ("receipt", 0)]
+        steps = [(f"plain-{len(self.keys)}", *step) for step in upgrade]
+        for action in self.dice.choices(self.ACTIONS, k=budget(30, 200)):
+            choices = self.LIMITS if action == "plan" else range(1, 60)
+            steps.append((self.dice.choice(self.OWNERS), action, self.dice.choice(choices)))
+        for owner, action, units in steps:
+            self.step(owner, action, units)
+            self.agreed(f"{HOME}/customers/{owner}", "limits")
+        self.agreed(f"{HOME}/statements?period=current", "items")
+
+    def test_all_nodes_agree_on_every_balance_and_statement(self) -> None:
+        self.dice, self.used = random.Random(SEED), collections.Counter[str]()
+        old, new, _ = self.open_cluster(3)
+        self.ask("PATCH", HOME, {"meters": {"emails": {}}})
+        for owner in self.OWNERS:
+            self.open_plans(owner)
+            self.step(owner, "plan", self.LIMITS[0])
+        for _month in range(2):
+            self.receipts = collections.defaultdict(list)  # they last only ten minutes
+            for _ in self.leaders():
+                self.take_turn()
+            self.end_month()
+            for owner in self.keys:
+                self.agreed(f"{HOME}/customers/{owner}", "limits")
+        billed = collections.Counter[str]()
+        for one in self.agreed(f"{HOME}/statements?endedAfter={rfc3339(QUIET_MOMENT)}", "items"):
+            lines = one["lines"] + one.get("meterLines", [])
+            billed[one["owner"]] += sum(line[part] for line in lines for part in SPLIT)
+        self.assertEqual(billed, self.used)
+        self.verify_each_other(old, new)
 
 
 for release in releases_reading(5):
-    for tests in UpgradedServer, MixedCluster:
+    for tests in UpgradedServer, MixedCluster, *([RandomHistory] if release.format >= 6 else []):
         name = f"{tests.__name__}Of_{release.commit}"
         add_case(globals(), (tests, unittest.TestCase), name, release=release)
