@@ -88,27 +88,9 @@ Draft on_ledger(const WorkspaceDocument& document, EventBody body) {
 }
 
 // What older programs can't read.
-Result<void> require_readable(const Circumstances& given, const auto& fact,
-                              const WorkspaceDocument& document) {
-    if (!document.meters.empty()) return require_format(given, format_of(fact), "/meters");
-    if (has_free_environment(document))
-        return require_format(given, format_of(fact), "/environments");
-    if (!document.token_from.empty()) return require_format(given, format_of(fact), "/tokenFrom");
-    if (!document.resource_scopes.empty())
-        return require_format(given, format_of(fact), "/resourceScopes");
-    if (document.has_customer_rules()) {
-        return require_format(given, format_of(fact),
-                              document.require_customer ? "/requireCustomer" : "/defaultPlan");
-    }
-    if (document.stale_for) return require_format(given, format_of(fact), "/staleFor");
-    if (document.suspend_unused_after)
-        return require_format(given, format_of(fact), "/suspendUnusedAfter");
-    if (document.max_token_lifetime)
-        return require_format(given, format_of(fact), "/derivedTokens");
-    if (document.portal && document.portal->has_options())
-        return require_format(given, format_of(fact), "/portal");
-    return require_format(given, format_of(fact),
-                          document.max_key_lifetime ? "/maxKeyLifetime" : "/portal");
+Result<void> require_readable(const Circumstances& given, const WorkspaceDocument& document) {
+    const FormatNeed need = format_need(document);
+    return require_format(given, need.format, std::string("/").append(need.field));
 }
 
 // Only its name and language: anything else could lock its own administrators out.
@@ -171,10 +153,9 @@ Result<Decision> decision_on(const Circumstances& given, const CreateWorkspace& 
     }
     TRY(require_valid_workspace(nullptr, document));
     TRY(require_default_plan(document, Plans()));
-    WorkspaceCreated created{document};
-    TRY(require_readable(given, created, document));
+    TRY(require_readable(given, document));
     Decision decision;
-    decision.events.push_back(on_ledger(document, std::move(created)));
+    decision.events.push_back(on_ledger(document, WorkspaceCreated{document}));
     return decision;
 }
 
@@ -196,10 +177,9 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeWorkspace& 
     if (std::ranges::any_of(before.environments, is_removed)) {
         TRY(require_environments_of_keys(given, after));
     }
-    WorkspaceChanged changed{before, after};
-    TRY(require_readable(given, changed, after));
+    TRY(require_readable(given, after));
     Decision decision;
-    decision.events.push_back(on_ledger(after, std::move(changed)));
+    decision.events.push_back(on_ledger(after, WorkspaceChanged{before, after}));
     return decision;
 }
 

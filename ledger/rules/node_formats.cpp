@@ -32,28 +32,6 @@ void raise_need(FormatNeed& need, const StatedSettings& settings) {
         raise_need(need, app_origins_format, "allowedOrigins");
 }
 
-// Older programs would store such a text, but then refuse every patch of the workspace.
-bool translates_scopes(const PortalSettings& portal) {
-    return std::ranges::any_of(
-        portal.texts, [](const auto& text) { return text.first.find(':') != std::string::npos; });
-}
-
-std::uint32_t format_of_document(const WorkspaceDocument& document) {
-    if (!document.meters.empty()) return meters_format;
-    if (document.portal && document.portal->statements.has_value()) return meters_format;
-    if (has_free_environment(document)) return free_environments_format;
-    if (!document.token_from.empty()) return token_from_format;
-    if (!document.resource_scopes.empty()) return resource_scopes_format;
-    if (document.has_customer_rules()) return membership_format;
-    if (document.stale_for) return stale_for_format;
-    if (document.suspend_unused_after) return unused_keys_format;
-    if (document.portal && (document.portal->has_options() || translates_scopes(*document.portal)))
-        return portal_options_format;
-    if (document.max_token_lifetime) return TokenKeySet::event_kind.format;
-    if (document.max_key_lifetime) return limits_format;
-    return document.portal ? portals_format : ledger_format_oldest;
-}
-
 bool needs_split_format(const UseRow& row) {
     const auto& bill = row.billed;
     return row.used_at != Timestamp{} || (row.credits_spent | row.debt_refunded) != 0 ||
@@ -115,6 +93,13 @@ FormatNeed format_need(const KeyChanged& changed) {
     raise_need(need, changed.before);
     if (changed.of_account) raise_need(need, customers_format, "owner");
     if (changed.resting_debt != 0) raise_need(need, split_format, "quota");
+    return need;
+}
+
+FormatNeed format_need(WorkspaceDocument document) {
+    FormatNeed need;
+    for (const LaterField& field : remove_fields(document, [](const LaterField&) { return true; }))
+        raise_need(need, field.format, field.blamed);
     return need;
 }
 
@@ -206,11 +191,11 @@ std::uint32_t format_of(const PlanSet& set) {
 }
 
 std::uint32_t format_of(const WorkspaceCreated& created) {
-    return format_of_document(created.document);
+    return format_need(created.document).format;
 }
 
 std::uint32_t format_of(const WorkspaceChanged& changed) {
-    return std::max(format_of_document(changed.before), format_of_document(changed.after));
+    return std::max(format_need(changed.before).format, format_need(changed.after).format);
 }
 
 void evolve(NodeFormats& formats, const LedgerStarted& started, const MemberNodes& members) {

@@ -42,13 +42,14 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
 std::vector<std::uint64_t> nodes_with_ledger(const NodeFormats& formats,
                                              const MemberNodes& members);
 
-// The format that a key's event needs, and the field to blame if some node can't read that.
+// The format that a key's event or a workspace needs, and the field to blame if a node lacks it.
 struct FormatNeed {
     std::uint32_t format = ledger_format_oldest;
     std::string_view field{};
 };
 FormatNeed format_need(const KeyCreated& created);
 FormatNeed format_need(const KeyChanged& changed);
+FormatNeed format_need(WorkspaceDocument document);
 
 // The format that a ledger has from this event on, at least.
 std::uint32_t format_of(const EventBody& body);

@@ -1,17 +1,24 @@
 #pragma once
 // A workspace: a tenant, with its prefix, environments, scope catalogue and error dialect.
+// One table describes the fields of its document. Code that reads or writes JSON, flags or formats
+// loops over the table, and picks a codec by the type of each member.
+// docs/contributing/development.md shows how to add a field.
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/rules/plan.hpp"
+#include "ledger/values/ledger_format.hpp"
 #include "ledger/values/limits.hpp"
 #include "ledger/values/token_place.hpp"
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace ledger {
@@ -25,14 +32,6 @@ inline constexpr std::size_t environments_max = 32;
 inline constexpr std::size_t resource_kinds_max = 32;
 inline constexpr std::size_t catalogue_max = 1000;
 inline constexpr std::size_t document_bytes_max = 24 * 1024;
-inline constexpr Duration key_lifetime_min = std::chrono::seconds(1);
-inline constexpr Duration key_lifetime_max = std::chrono::days(3650);
-inline constexpr Duration token_lifetime_min = std::chrono::seconds(1);
-inline constexpr Duration token_lifetime_max = std::chrono::hours(24);
-// The minimum also refuses "3m" that was meant as three months.
-inline constexpr Duration unused_period_min = std::chrono::days(1);
-inline constexpr Duration unused_period_max = std::chrono::days(3650);
-inline constexpr Duration stale_for_min = std::chrono::seconds(1);
 inline constexpr Duration stale_for_max = std::chrono::days(30);
 
 struct Environment {
@@ -106,6 +105,84 @@ struct WorkspaceDocument {
     std::vector<Meter> meters{};                    // sorted by name
     friend bool operator==(const WorkspaceDocument&, const WorkspaceDocument&) = default;
 };
+
+template <class Value>
+using WorkspaceMember = Value WorkspaceDocument::*;
+template <class... Values>
+using AnyWorkspaceMember = std::variant<WorkspaceMember<Values>...>;
+
+// A row of the table. A field is unset if it has the zero value of its type.
+struct WorkspaceField {
+    // Whether a document must state the field; if not, whether answers show it when it is unset.
+    enum class Presence : std::uint8_t { required, always, if_set };
+    enum class TextForm : std::uint8_t { prose, slug, tag };
+
+    std::string_view name;  // in JSON
+    AnyWorkspaceMember<std::string, bool, std::optional<Duration>, EmptyScopes, OnStale, Locale,
+                       std::vector<Environment>, std::vector<ScopeEntry>,
+                       std::vector<ResourceScopes>, std::vector<TokenPlace>, std::vector<Meter>,
+                       std::optional<ErrorDialect>, std::optional<PortalSettings>>
+        member;
+    std::uint32_t format;  // that introduced it; workspace.cpp lists parts that came later
+    Presence presence;
+    std::string_view flag{};  // on the command line
+    struct Allowed {
+        TextForm text{};
+        std::array<std::string_view, 2> words{};  // for the values of an enum
+        Duration least{}, greatest{};
+        std::string_view inner{};  // the duration is this member of an object
+    } allowed{};
+};
+
+// JSON shows the fields in this order, so only append.
+inline constexpr auto workspace_table = [] {
+    using namespace std::chrono_literals;
+    using Document = WorkspaceDocument;
+    using enum WorkspaceField::Presence;
+    using enum WorkspaceField::TextForm;
+    // clang-format off
+    return std::to_array<WorkspaceField>({
+        {"slug", &Document::slug, 1, required, "slug", {.text = slug}},
+        {"name", &Document::name, 1, required, "name", {.text = prose}},
+        {"prefix", &Document::prefix, 1, required, "prefix", {.text = tag}},
+        {"environments", &Document::environments, 1, required},
+        {"scopes", &Document::scopes, 1, always},
+        {"emptyScopes", &Document::empty_scopes, 1, always, "", {.words = {"none", "all"}}},
+        {"resourceScopes", &Document::resource_scopes, 5, if_set, "resource-scopes"},
+        {"onStale", &Document::on_stale, 1, always, "on-stale", {.words = {"deny", "serve"}}},
+        {"locale", &Document::locale, 1, always, "", {.words = {"en", "es"}}},
+        {"errors", &Document::errors, 1, always},
+        {"portal", &Document::portal, 3, always},
+        {"staleFor", &Document::stale_for, stale_for_format, if_set, "stale-for",
+         {.least = 1s, .greatest = stale_for_max}},
+        {"maxKeyLifetime", &Document::max_key_lifetime, 3, if_set, "max-key-lifetime",
+         {.least = 1s, .greatest = std::chrono::days(3650)}},
+        // The minimum also refuses "3m" that was meant as three months.
+        {"suspendUnusedAfter", &Document::suspend_unused_after, 4, if_set, "suspend-unused-after",
+         {.least = 24h, .greatest = std::chrono::days(3650)}},
+        {"defaultPlan", &Document::default_plan, 5, if_set, "default-plan", {.text = slug}},
+        {"requireCustomer", &Document::require_customer, 5, if_set, "require-customer"},
+        {"tokenFrom", &Document::token_from, token_from_format, if_set, "token-from"},
+        {"meters", &Document::meters, 6, if_set, "meter"},
+        {"derivedTokens", &Document::max_token_lifetime, 4, if_set, "derived-tokens",
+         {.least = 1s, .greatest = 24h, .inner = "maxLifetime"}},
+    });
+    // clang-format on
+}();
+
+// The rows with these names, and then the others. Callers use it to keep an order that released
+// programs show, so a new field needs no place in their lists.
+std::vector<WorkspaceField> workspace_table_from(std::initializer_list<std::string_view> first);
+
+// A field, or a part of one, that the oldest format lacks.
+struct LaterField {
+    std::string_view name;  // in warnings
+    std::uint32_t format = 0;
+    std::string_view blamed = name;  // the field that it is, or is a part of
+};
+// Unsets those for which `is_unwanted` holds, and returns the ones that were set.
+std::vector<LaterField> remove_fields(WorkspaceDocument& document,
+                                      const std::function<bool(const LaterField&)>& is_unwanted);
 
 struct WorkspaceState {
     WorkspaceDocument document;

@@ -47,11 +47,10 @@ inline constexpr std::uint32_t ledger_format_newest = 7, ledger_format_oldest = 
 // What a new ledger starts with. Released edges and verifiers read it.
 inline constexpr std::uint32_t ledger_format_initial = 6;
 
-// Event types and a key's fields state their own formats (event_kind.hpp, key_fields.hpp). These
-// are the formats of other features.
-inline constexpr std::uint32_t quota_leases_format = 2, portals_format = 3, use_lists_format = 3,
-                               retention_format = 3, packed_uses_format = 3, webhooks_format = 3,
-                               limits_format = 3;
+// Event types and the fields of keys and workspaces state their own formats (event_kind.hpp,
+// key_fields.hpp, workspace.hpp). These are the formats of other features.
+inline constexpr std::uint32_t quota_leases_format = 2, use_lists_format = 3, retention_format = 3,
+                               packed_uses_format = 3, webhooks_format = 3, limits_format = 3;
 inline constexpr std::uint32_t app_origins_format = 4, erased_values_format = 4,
                                webhook_options_format = 4, light_edges_format = 4;
 inline constexpr std::uint32_t customers_format = 4, portal_options_format = 4;
@@ -59,7 +58,7 @@ inline constexpr std::uint32_t identity_format = 4;
 inline constexpr std::uint32_t unused_keys_format = 4;
 inline constexpr std::uint32_t billing_periods_format = 4, refunds_format = 4;
 inline constexpr std::uint32_t audit_trail_format = 5;
-inline constexpr std::uint32_t resource_scopes_format = 5, reviewed_rules_format = 5;
+inline constexpr std::uint32_t reviewed_rules_format = 5;
 inline constexpr std::uint32_t customer_terms_format = 5;
 inline constexpr std::uint32_t overdrafts_format = 5, stale_for_format = 5;
 inline constexpr std::uint32_t membership_format = 5, derived_uses_format = 5;

@@ -1,74 +1,15 @@
 #include "projections/export/value_json.hpp"
 
+#include "ledger/rules/overloaded.hpp"
 #include "ledger/values/anchor.hpp"
 #include "projections/export/identity_json.hpp"
 
 namespace keyledger { inline namespace projections {
 namespace {
 
-void write_environments(JsonWriter& writer, const std::vector<Environment>& environments) {
-    writer.begin_array();
-    for (const Environment& environment : environments) {
-        writer.begin_object();
-        writer.field("name", environment.name).field("tag", environment.tag).key("rateLimit");
-        write_rate_limit(writer, environment.rate_limit);
-        if (environment.is_free) writer.field("free", true);
-        writer.end_object();
-    }
-    writer.end_array();
-}
-
-void write_catalogue(JsonWriter& writer, const std::vector<ScopeEntry>& scopes) {
-    writer.begin_array();
-    for (const ScopeEntry& scope : scopes) {
-        writer.begin_object().field("name", scope.name).field("description", scope.description);
-        writer.end_object();
-    }
-    writer.end_array();
-}
-
-void write_dialect(JsonWriter& writer, const std::optional<ErrorDialect>& dialect) {
-    if (!dialect) {
-        writer.value(nullptr);
-        return;
-    }
-    const auto write_pairs = [&](std::string_view name, const auto& pairs) {
-        writer.key(name).begin_object();
-        for (const auto& [code, text] : pairs) writer.field(code, text);
-        writer.end_object();
-    };
-    writer.begin_object().field("contentType", dialect->content_type);
-    writer.key("body").raw(dialect->body);
-    write_pairs("messages", dialect->messages);
-    write_pairs("names", dialect->names);
-    writer.end_object();
-}
-
-void write_token_places(JsonWriter& writer, const std::vector<TokenPlace>& places) {
-    if (places.empty()) {
-        writer.value(nullptr);
-        return;
-    }
-    writer.begin_array();
-    for (const TokenPlace& place : places) {
-        writer.begin_object();
-        if (!place.header.empty()) writer.field("header", place.header);
-        if (!place.scheme.empty()) writer.field("scheme", place.scheme);
-        if (!place.query.empty()) writer.field("query", place.query);
-        writer.end_object();
-    }
-    writer.end_array();
-}
-
-void write_portal(JsonWriter& writer, const std::optional<PortalSettings>& portal) {
-    if (!portal) {
-        writer.value(nullptr);
-        return;
-    }
+void write_named_texts(JsonWriter& writer, const auto& texts) {
     writer.begin_object();
-    write_texts(writer.key("origins"), portal->origins);
-    write_portal_page(writer, *portal);
-    if (portal->statements) writer.field("statements", *portal->statements);
+    for (const auto& [name, text] : texts) writer.field(name, text);
     writer.end_object();
 }
 
@@ -98,16 +39,6 @@ void write_limit_parts(JsonWriter& writer, const NamedLimit& limit, unsigned par
     if (has(LimitPart::per)) writer.field("per", limit.is_per_key ? "key" : "customer");
     if (has(LimitPart::except)) write_texts(writer.key("except"), limit.except);
     if (has(LimitPart::overage)) write_overage(writer.key("overage"), limit.overage);
-}
-
-void write_meter_catalogue(JsonWriter& writer, const std::vector<Meter>& meters) {
-    writer.begin_object();
-    for (const auto& [name, scopes] : meters) {
-        writer.key(name).begin_object();
-        if (!scopes.empty()) write_texts(writer.key("scopes"), scopes);
-        writer.end_object();
-    }
-    writer.end_object();
 }
 
 // Writes a value of each type that a key's field can have.
@@ -153,6 +84,77 @@ struct SettingWriter {
     }
 };
 
+// Writes a value of each type that a workspace's field can have.
+struct WorkspaceWriter {
+    JsonWriter& out;
+    const WorkspaceField::Allowed& allowed;
+
+    void write(const OneOf<std::string, bool> auto& value) { out.value(value); }
+    void write(OneOf<EmptyScopes, OnStale, Locale> auto word) {
+        out.value(allowed.words.at(static_cast<std::size_t>(word)));
+    }
+    void write(Duration length) {
+        if (allowed.inner.empty())
+            out.value(ledger::to_text(length));
+        else
+            out.begin_object().field(allowed.inner, ledger::to_text(length)).end_object();
+    }
+    void write(const Environment& environment) {
+        out.begin_object().field("name", environment.name).field("tag", environment.tag);
+        write_rate_limit(out.key("rateLimit"), environment.rate_limit);
+        if (environment.is_free) out.field("free", true);
+        out.end_object();
+    }
+    void write(const ScopeEntry& scope) {
+        out.begin_object().field("name", scope.name).field("description", scope.description);
+        out.end_object();
+    }
+    void write(const TokenPlace& place) {
+        out.begin_object();
+        if (!place.header.empty()) out.field("header", place.header);
+        if (!place.scheme.empty()) out.field("scheme", place.scheme);
+        if (!place.query.empty()) out.field("query", place.query);
+        out.end_object();
+    }
+    void write(const std::vector<ResourceScopes>& limits) {
+        out.begin_object();
+        for (const auto& [kind, scopes] : limits) write_texts(out.key(kind), scopes);
+        out.end_object();
+    }
+    void write(const std::vector<Meter>& meters) {
+        out.begin_object();
+        for (const auto& [name, scopes] : meters) {
+            out.key(name).begin_object();
+            if (!scopes.empty()) write_texts(out.key("scopes"), scopes);
+            out.end_object();
+        }
+        out.end_object();
+    }
+    void write(const ErrorDialect& dialect) {
+        out.begin_object().field("contentType", dialect.content_type).key("body").raw(dialect.body);
+        write_named_texts(out.key("messages"), dialect.messages);
+        write_named_texts(out.key("names"), dialect.names);
+        out.end_object();
+    }
+    void write(const PortalSettings& portal) {
+        write_texts(out.begin_object().key("origins"), portal.origins);
+        write_portal_page(out, portal);
+        if (portal.statements) out.field("statements", *portal.statements);
+        out.end_object();
+    }
+    template <class Item>
+    void write(const std::vector<Item>& items) {
+        out.begin_array();
+        for (const Item& item : items) write(item);
+        out.end_array();
+    }
+    template <class Value>
+    void write(const std::optional<Value>& value) {
+        if (value) return write(*value);
+        out.value(nullptr);
+    }
+};
+
 }  // namespace
 
 void write_text_or_null(JsonWriter& writer, std::string_view text) {
@@ -186,10 +188,7 @@ void write_portal_page(JsonWriter& writer, const PortalSettings& portal) {
     if (!open.empty()) writer.end_object();
     writer.end_object();
     if (portal.max_grace) writer.field("maxGrace", ledger::to_text(*portal.max_grace));
-    if (portal.brand.empty()) return;
-    writer.key("brand").begin_object();
-    for (const auto& [name, value] : portal.brand) writer.field(name, value);
-    writer.end_object();
+    if (!portal.brand.empty()) write_named_texts(writer.key("brand"), portal.brand);
 }
 
 void write_rate_limit(JsonWriter& writer, const std::optional<RateLimit>& limit) {
@@ -302,59 +301,18 @@ template void write_settings(JsonWriter&, const StatedSettings&, std::uint32_t);
 
 void write_workspace_members(JsonWriter& writer, const WorkspaceDocument& document,
                              const WorkspaceDocument* other) {
-    const auto wanted = [&](auto member) { return !other || document.*member != other->*member; };
-    using Document = WorkspaceDocument;
-    if (wanted(&Document::slug)) writer.field("slug", document.slug);
-    if (wanted(&Document::name)) writer.field("name", document.name);
-    if (wanted(&Document::prefix)) writer.field("prefix", document.prefix);
-    if (wanted(&Document::environments)) {
-        write_environments(writer.key("environments"), document.environments);
-    }
-    if (wanted(&Document::scopes)) write_catalogue(writer.key("scopes"), document.scopes);
-    if (wanted(&Document::empty_scopes)) {
-        writer.field("emptyScopes", document.empty_scopes == EmptyScopes::all ? "all" : "none");
-    }
-    if (wanted(&Document::resource_scopes) && !document.resource_scopes.empty()) {
-        writer.key("resourceScopes").begin_object();
-        for (const auto& [kind, scopes] : document.resource_scopes)
-            write_texts(writer.key(kind), scopes);
-        writer.end_object();
-    } else if (other && wanted(&Document::resource_scopes)) {
-        writer.field("resourceScopes", nullptr);
-    }
-    if (wanted(&Document::on_stale)) {
-        writer.field("onStale", document.on_stale == OnStale::serve ? "serve" : "deny");
-    }
-    if (wanted(&Document::locale)) {
-        writer.field("locale", document.locale == Locale::es ? "es" : "en");
-    }
-    if (wanted(&Document::errors)) write_dialect(writer.key("errors"), document.errors);
-    if (wanted(&Document::portal)) write_portal(writer.key("portal"), document.portal);
-    for (const auto& [name, member] :
-         {std::pair("staleFor", &Document::stale_for),
-          std::pair("maxKeyLifetime", &Document::max_key_lifetime),
-          std::pair("suspendUnusedAfter", &Document::suspend_unused_after)}) {
-        const std::optional<Duration>& length = document.*member;
-        if (other ? wanted(member) : length.has_value())
-            write_text_or_null(writer.key(name), length ? ledger::to_text(*length) : "");
-    }
-    if (other ? wanted(&Document::default_plan) : !document.default_plan.empty())
-        write_text_or_null(writer.key("defaultPlan"), document.default_plan);
-    if (other ? wanted(&Document::require_customer) : document.require_customer)
-        writer.field("requireCustomer", document.require_customer);
-    if (other ? wanted(&Document::token_from) : !document.token_from.empty())
-        write_token_places(writer.key("tokenFrom"), document.token_from);
-    if (wanted(&Document::meters) && !document.meters.empty())
-        write_meter_catalogue(writer.key("meters"), document.meters);
-    else if (other && wanted(&Document::meters))
-        writer.field("meters", nullptr);
-    const auto& derived = document.max_token_lifetime;
-    if (!wanted(&Document::max_token_lifetime)) return;
-    if (derived) {
-        writer.key("derivedTokens").begin_object();
-        writer.field("maxLifetime", ledger::to_text(*derived)).end_object();
-    } else if (other) {
-        writer.field("derivedTokens", nullptr);
+    for (const WorkspaceField& field : workspace_table) {
+        const auto write = [&]<class Value>(WorkspaceMember<Value> member) {
+            const Value& value = document.*member;
+            const bool is_absent =
+                field.presence == WorkspaceField::Presence::if_set && value == Value{};
+            if (other ? value == other->*member : is_absent) return;
+            if (is_absent && !std::is_same_v<Value, bool>)
+                writer.field(field.name, nullptr);
+            else
+                WorkspaceWriter{writer.key(field.name), field.allowed}.write(value);
+        };
+        std::visit(write, field.member);
     }
 }
 

@@ -129,13 +129,13 @@ bool is_sound(const WorkspaceDocument& document) {
     if (!std::ranges::all_of(document.meters, is_meter_name, &Meter::name)) return false;
     if (document.token_from.size() > token_places_max) return false;
     if (!std::ranges::all_of(document.token_from, is_token_place)) return false;
+    for (const WorkspaceField& field : workspace_table) {
+        const auto* length = std::get_if<WorkspaceMember<std::optional<Duration>>>(&field.member);
+        if (length && document.**length && !is_window(*(document.**length))) return false;
+    }
     return is_slug(document.slug) && is_tag(document.prefix) &&
-           (!document.max_key_lifetime || is_window(*document.max_key_lifetime)) &&
-           (!document.max_token_lifetime || is_window(*document.max_token_lifetime)) &&
            (document.default_plan.empty() || is_slug(document.default_plan)) &&
-           (!document.stale_for || is_window(*document.stale_for)) &&
-           (!document.suspend_unused_after ||
-            (is_window(*document.suspend_unused_after) && document.slug != system_slug)) &&
+           (!document.suspend_unused_after || document.slug != system_slug) &&
            std::ranges::all_of(document.environments, [](const Environment& environment) {
                return is_name(environment.name) && is_tag(environment.tag) &&
                       is_sound(environment.rate_limit);

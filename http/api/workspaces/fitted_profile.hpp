@@ -10,20 +10,15 @@
 
 namespace keyledger { inline namespace http {
 
-struct OmittedField {
-    std::string name;
-    std::uint32_t format = 0;  // the one that it needs
-};
-
 struct FittedProfile {
     WorkspaceDocument document;
-    std::vector<OmittedField> omitted{};
+    std::vector<LaterField> omitted{};
 };
 
 // Leaves out the fields that the ledger's `current` format lacks. Only those that the profile had
 // in 0.4.0 may move the format, up to the one that all nodes and edges can read.
 FittedProfile fit_profile(WorkspaceDocument profile, std::uint32_t current, std::uint32_t readable);
 
-std::string omission_warning(std::string_view profile, const OmittedField& field);
+std::string omission_warning(std::string_view profile, const LaterField& field);
 
 }}  // namespace keyledger::http

@@ -9,6 +9,7 @@
 #include "http/requests/read_only.hpp"
 #include "http/verify/error_dialect.hpp"
 #include "http/wire/message.hpp"
+#include "ledger/rules/overloaded.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/outcome.hpp"
 #include "ledger/values/scope.hpp"
@@ -110,52 +111,64 @@ void read_dialect(Members& members, ErrorDialect& dialect) {
     dialect.names = read_dialect_texts(members.optional("names"), MemberNames::allowed);
 }
 
-// Refuses an empty list, which could mean no scope or no limit.
-std::vector<ResourceScopes> read_resource_scopes(const JsonField& field) {
-    std::vector<ResourceScopes> limits;
-    for (const JsonField& entry : field.entries(resource_kinds_max)) {
-        if (!is_name(entry.name())) entry.refuse(FieldProblem::not_a_name);
-        limits.push_back({std::string(entry.name()), in_canonical_order(read_scopes(entry, 1))});
-    }
-    std::ranges::sort(limits, {}, &ResourceScopes::kind);
-    return limits;
-}
+// Reads a value of each type that a workspace's field can have.
+struct WorkspaceReader {
+    const JsonField& json;
+    const WorkspaceField::Allowed& allowed;
 
-// What can be left out.
-void read_options(Members& members, WorkspaceDocument& document) {
-    document.scopes = read_named(members.optional("scopes"), 0, catalogue_max, read_scope_entry);
-    if (members.optional("emptyScopes").word({"none", "all"}) == 1)
-        document.empty_scopes = EmptyScopes::all;
-    document.resource_scopes = read_resource_scopes(members.optional("resourceScopes"));
-    if (members.optional("onStale").word({"deny", "serve"}) == 1)
-        document.on_stale = OnStale::serve;
-    document.stale_for = members.optional("staleFor").duration(stale_for_min, stale_for_max);
-    if (members.optional("locale").word({"en", "es"}) == 1) document.locale = Locale::es;
-    document.errors = read_object<ErrorDialect>(members.optional("errors"), read_dialect);
-    document.portal = read_portal(members.optional("portal"));
-    document.max_key_lifetime =
-        members.optional("maxKeyLifetime").duration(key_lifetime_min, key_lifetime_max);
-    document.suspend_unused_after =
-        members.optional("suspendUnusedAfter").duration(unused_period_min, unused_period_max);
-    document.default_plan = read_slug(members.optional("defaultPlan"));
-    document.require_customer = members.optional("requireCustomer").boolean();
-    document.meters = read_meters(members.optional("meters"));
-    document.token_from = read_token_from(members.optional("tokenFrom"));
-    read_members(members.optional("derivedTokens"), [&](Members& options) {
-        document.max_token_lifetime =
-            options.required("maxLifetime").duration(token_lifetime_min, token_lifetime_max);
-    });
-}
+    void read(std::string& text) const {
+        using enum WorkspaceField::TextForm;
+        if (allowed.text == prose) text = json.text(workspace_name_characters_max);
+        if (allowed.text == slug) text = read_slug(json);
+        if (allowed.text == tag) text = json.shaped(is_tag, FieldProblem::not_a_tag);
+    }
+    void read(bool& truth) const { truth = json.boolean(); }
+    template <OneOf<EmptyScopes, OnStale, Locale> Word>
+    void read(Word& word) const {
+        word = static_cast<Word>(json.word({allowed.words[0], allowed.words[1]}).value_or(0));
+    }
+    void read(std::optional<Duration>& length) const {
+        const auto read_length = [&](const JsonField& field) {
+            length = field.duration(allowed.least, allowed.greatest);
+        };
+        if (allowed.inner.empty()) return read_length(json);
+        read_members(json, [&](Members& members) { read_length(members.required(allowed.inner)); });
+    }
+    void read(std::vector<Environment>& environments) const {
+        environments = read_named(json, 1, environments_max, read_environment);
+    }
+    void read(std::vector<ScopeEntry>& scopes) const {
+        scopes = read_named(json, 0, catalogue_max, read_scope_entry);
+    }
+    void read(std::optional<ErrorDialect>& dialect) const {
+        dialect = read_object<ErrorDialect>(json, read_dialect);
+    }
+    // Refuses an empty list, which could mean no scope or no limit.
+    void read(std::vector<ResourceScopes>& limits) const {
+        for (const JsonField& kind : json.entries(resource_kinds_max)) {
+            if (!is_name(kind.name())) kind.refuse(FieldProblem::not_a_name);
+            limits.push_back({std::string(kind.name()), in_canonical_order(read_scopes(kind, 1))});
+        }
+        std::ranges::sort(limits, {}, &ResourceScopes::kind);
+    }
+    void read(std::vector<TokenPlace>& places) const { places = read_token_from(json); }
+    void read(std::vector<Meter>& meters) const { meters = read_meters(json); }
+    void read(std::optional<PortalSettings>& portal) const { portal = read_portal(json); }
+};
 
 void read_workspace(const JsonValue& json, FaultList& faults, WorkspaceBody& body) {
+    // Faults are listed in this order.
+    static const auto rows = workspace_table_from(
+        {"slug", "name", "prefix", "environments", "scopes", "emptyScopes", "resourceScopes",
+         "onStale", "staleFor", "locale", "errors", "portal", "maxKeyLifetime",
+         "suspendUnusedAfter", "defaultPlan", "requireCustomer", "meters"});
     read_members({json, faults}, [&](Members& members) {
-        WorkspaceDocument& document = body.document;
-        document.slug = read_slug(members.required(slug_field));
-        document.name = members.required("name").text(workspace_name_characters_max);
-        document.prefix = members.required("prefix").shaped(is_tag, FieldProblem::not_a_tag);
-        document.environments =
-            read_named(members.required("environments"), 1, environments_max, read_environment);
-        read_options(members, document);
+        for (const WorkspaceField& row : rows) {
+            const JsonField field =
+                members.required_if(row.presence == WorkspaceField::Presence::required, row.name);
+            const WorkspaceReader reader{field, row.allowed};
+            std::visit([&](auto member) { reader.read(body.document.*member); }, row.member);
+        }
         read_remarks(members, body.remarks);
     });
 }

@@ -48,7 +48,7 @@ void WorkspaceHandlers::list_profiles(Exchange& exchange) {
     }
     JsonWriter& omitted = list.members().key("omitted").begin_array();
     for (const FittedProfile& profile : profiles) {
-        for (const OmittedField& field : profile.omitted) {
+        for (const LaterField& field : profile.omitted) {
             omitted.begin_object()
                 .field("profile", profile.document.slug)
                 .field("field", field.name)

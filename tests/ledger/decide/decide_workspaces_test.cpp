@@ -24,6 +24,22 @@ WorkspaceDocument without_test() {
     return after;
 }
 
+// Whether a document has at least that many members.
+struct AnyMember {
+    template <class Value>
+    operator Value() const {
+        return {};
+    }
+};
+template <class... Values>
+constexpr bool has_members(std::size_t count) {
+    if constexpr (requires { WorkspaceDocument{Values{}...}; })
+        return sizeof...(Values) == count || has_members<Values..., AnyMember>(count);
+    return false;
+}
+static_assert(has_members(workspace_table.size()) && !has_members(workspace_table.size() + 1),
+              "Each member of WorkspaceDocument needs a row in workspace_table.");
+
 CreateKey in_test(std::uint32_t number) {
     CreateKey command = new_key(number);
     command.environment = "test";
@@ -169,23 +185,54 @@ TEST_CASE("a document over its limit is refused, when it is made and when it is 
     CHECK(given(made(document("acme"))).when(ChangeWorkspace{large, 1}).result());
 }
 
-TEST_CASE("the portal's settings wait until all nodes can read them") {
-    WorkspaceDocument with_portal = document("acme");
-    with_portal.portal = PortalSettings{.origins = {"https://app.example.com"}, .texts = {}};
-    const CreateWorkspace create{with_portal};
-    Draft older = started_newest();
-    std::get<LedgerStarted>(older.body).version = version_with_format("1", 2);
-    given(older).when(create).then(Rejection{Refusal::upgrade_unfinished, "/portal"});
-    given(started_newest()).when(create).then(WorkspaceCreated{with_portal});
-
-    std::get<LedgerStarted>(older.body).version = version_with_format("1", 3);
-    WorkspaceDocument branded = with_portal, overlapping = with_portal;
-    branded.portal->brand = {{"color", "#5b3df5"}};
-    overlapping.portal->max_grace = std::chrono::hours(1);
-    for (const WorkspaceDocument& newer : {branded, overlapping}) {
-        const CreateWorkspace command{newer};
-        given(older).when(command).then(Rejection{Refusal::upgrade_unfinished, "/portal"});
-        given(started_newest()).when(command).then(WorkspaceCreated{newer});
+TEST_CASE("each later field waits for its format, and is blamed even among older fields") {
+    struct Change {
+        std::uint32_t format;
+        std::string blamed;
+        void (*make)(WorkspaceDocument&);
+    };
+    // clang-format off
+    const std::vector<Change> changes{
+        {3, "portal", [](auto& d) { d.portal.emplace().origins = {"https://app.example.com"}; }},
+        {3, "maxKeyLifetime", [](auto& d) { d.max_key_lifetime = 1h; }},
+        {4, "portal", [](auto& d) { d.portal->brand = {{"color", "#5b3df5"}}; }},
+        {4, "portal", [](auto& d) { d.portal->max_grace = 1h; }},
+        {4, "portal", [](auto& d) { d.portal->texts = {{"en.leads:read", "Read"}}; }},
+        {4, "derivedTokens", [](auto& d) { d.max_token_lifetime = 1h; }},
+        {4, "suspendUnusedAfter", [](auto& d) { d.suspend_unused_after = 24h; }},
+        {5, "staleFor", [](auto& d) { d.stale_for = 1h; }},
+        {5, "defaultPlan", [](auto& d) { d.default_plan = "free"; }},
+        {5, "requireCustomer", [](auto& d) { d.require_customer = true; }},
+        {5, "resourceScopes", [](auto& d) { d.resource_scopes = {{"agent", {"*"}}}; }},
+        {6, "portal", [](auto& d) { d.portal->statements = false; }},
+        {6, "environments", [](auto& d) { d.environments[0].is_free = true; }},
+        {6, "tokenFrom", [](auto& d) { d.token_from = {{.header = "apikey"}}; }},
+        {6, "meters", [](auto& d) { d.meters = {{"emails", {}}}; }},
+    };
+    // clang-format on
+    for (const WorkspaceField& row : workspace_table)
+        if (row.format > ledger_format_oldest)
+            CHECK(std::ranges::count(changes, row.name, &Change::blamed) > 0);
+    for (const auto& [format, name, make] : changes) {
+        INFO(name << " of format " << format);
+        WorkspaceDocument after = document("acme");
+        for (const Change& older : changes)
+            if (older.format < format) older.make(after);
+        make(after);
+        const auto read_up_to = [&](std::uint32_t readable) {
+            Draft started = started_newest();
+            std::get<LedgerStarted>(started.body).version = version_with_format("1", readable);
+            Given ledger = given(started, made(document("acme")));
+            // Below the format of plans, no document has a default plan.
+            if (readable >= PlanSet::event_kind.format)
+                REQUIRE(ledger.when(CreatePlan{"acme", "free", {}}).result());
+            return ledger;
+        };
+        const ChangeWorkspace command{after, 1};
+        read_up_to(format - 1)
+            .when(command)
+            .then(Rejection{Refusal::upgrade_unfinished, "/" + name});
+        read_up_to(format).when(command).then(WorkspaceChanged{document("acme"), after});
     }
 }
 

@@ -1,6 +1,7 @@
 // `keyledger workspaces ...`.
 
 #include "http/api/workspaces/fitted_profile.hpp"
+#include "ledger/rules/overloaded.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 
 namespace keyledger { inline namespace tools {
@@ -18,36 +19,22 @@ std::string workspace_path(const Api& api) {
 
 // --environment NAME[:TAG], each a member of the document; a tag is the name if it is not given.
 void add_environments(const CommandLine& line, RequestBody& body) {
-    const auto found = line.flags.find("environment");
-    if (found == line.flags.end()) return;
-    JsonValue environments;
-    environments.kind = JsonKind::array;
-    for (const std::string& given : found->second) {
+    if (!line.has("environment")) return;
+    JsonValue environments = json_array({});
+    for (const std::string& given : line.values("environment")) {
         const std::size_t colon = given.find(':');
-        const std::string name = given.substr(0, colon);
-        JsonValue entry;
-        entry.kind = JsonKind::object;
-        entry.items = {json_text(name),
-                       json_text(colon == std::string::npos ? name : given.substr(colon + 1))};
-        entry.items[0].name = "name";
-        entry.items[1].name = "tag";
-        environments.items.push_back(std::move(entry));
+        JsonValue& entry = environments.items.emplace_back(json_object());
+        add_member(entry, "name", json_text(given.substr(0, colon)));
+        add_member(entry, "tag", json_text(colon == given.npos ? given : given.substr(colon + 1)));
     }
     body.set("environments", std::move(environments));
 }
 
 void add_catalogue(const CommandLine& line, RequestBody& body) {
-    const std::optional<std::string> given = line.value("scopes");
-    if (!given) return;
-    JsonValue scopes;
-    scopes.kind = JsonKind::array;
-    for (const std::string& name : listed(*given)) {
-        JsonValue entry;
-        entry.kind = JsonKind::object;
-        entry.items = {json_text(name)};
-        entry.items[0].name = "name";
-        scopes.items.push_back(std::move(entry));
-    }
+    if (!line.has("scopes")) return;
+    JsonValue scopes = json_array({});
+    for (const std::string& name : listed(line.value("scopes").value_or("")))
+        add_member(scopes.items.emplace_back(json_object()), "name", json_text(name));
     body.set("scopes", std::move(scopes));
 }
 
@@ -84,13 +71,25 @@ std::optional<ExitCode> start_from_profile(Api& api, RequestBody& body) {
     return api.fail("unknown profile " + *name + "; the server has " + known, ExitCode::not_found);
 }
 
-void add_derived_tokens(const CommandLine& line, RequestBody& body) {
-    body.text("derived-tokens", "derivedTokens");  // an empty value becomes null
-    const std::string lifetime = line.value("derived-tokens").value_or("");
-    if (lifetime.empty()) return;
-    JsonValue setting = json_object();
-    add_member(setting, "maxLifetime", json_text(lifetime));
-    body.set("derivedTokens", std::move(setting));
+// Reads the flag of each field. --curl shows the members in this order.
+void add_workspace_fields(const CommandLine& line, RequestBody& body) {
+    for (const WorkspaceField& field : workspace_table_from(
+             {"slug", "name", "prefix", "resourceScopes", "tokenFrom", "meters", "maxKeyLifetime",
+              "suspendUnusedAfter", "onStale", "staleFor", "requireCustomer", "derivedTokens"})) {
+        if (field.flag.empty()) continue;
+        const std::string flag(field.flag), text = line.value(flag).value_or("");
+        const Overloaded read_flag{
+            [&](WorkspaceMember<std::vector<ResourceScopes>>) { body.resource_scopes(); },
+            [&](WorkspaceMember<std::vector<TokenPlace>>) { body.token_from(); },
+            [&](WorkspaceMember<std::vector<Meter>>) { body.meters(); },
+            [&](WorkspaceMember<bool>) { body.json(flag, field.name); },
+            [&](auto) { body.text(flag, field.name); }};
+        std::visit(read_flag, field.member);
+        if (field.allowed.inner.empty() || text.empty()) continue;
+        JsonValue object = json_object();
+        add_member(object, field.allowed.inner, json_text(text));
+        body.set(field.name, std::move(object));
+    }
 }
 
 ExitCode save_workspace(Api& api, const HttpCall& call) {
@@ -111,18 +110,7 @@ ExitCode create_workspace(Api& api) {
     if (const auto ended = start_from_profile(api, body)) return *ended;
     body.start_from_file();
     body.argument("SLUG", "slug");
-    body.text("slug", "slug");
-    body.text("name", "name");
-    body.text("prefix", "prefix");
-    body.resource_scopes();
-    body.token_from();
-    body.meters();
-    body.text("max-key-lifetime", "maxKeyLifetime");
-    body.text("suspend-unused-after", "suspendUnusedAfter");
-    body.text("on-stale", "onStale");
-    body.text("stale-for", "staleFor");
-    body.json("require-customer", "requireCustomer");
-    add_derived_tokens(api.line(), body);
+    add_workspace_fields(api.line(), body);
     add_environments(api.line(), body);
     body.free_environments();
     add_catalogue(api.line(), body);
@@ -149,17 +137,7 @@ ExitCode get_workspace(Api& api) {
 ExitCode update_workspace(Api& api) {
     RequestBody body(api.line());
     body.start_from_file();
-    body.text("name", "name");
-    body.resource_scopes();
-    body.token_from();
-    body.meters();
-    body.text("max-key-lifetime", "maxKeyLifetime");
-    body.text("suspend-unused-after", "suspendUnusedAfter");
-    body.text("on-stale", "onStale");
-    body.text("stale-for", "staleFor");
-    body.json("require-customer", "requireCustomer");
-    add_derived_tokens(api.line(), body);
-    body.text("default-plan", "defaultPlan");
+    add_workspace_fields(api.line(), body);
     body.portal_settings();
     if (api.line().has("free") && !body.has("environments")) {
         // A patch replaces the whole list, so it must not undo a change that comes in between.

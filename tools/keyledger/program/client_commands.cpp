@@ -1,5 +1,6 @@
 // The commands that ask a server about other things than keys.
 
+#include "ledger/rules/workspace.hpp"
 #include "tools/keyledger/cli/command_settings.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/doctor/doctor.hpp"
@@ -22,63 +23,35 @@ constexpr CommandFlag resource = {"resource", "KIND/ID",
 constexpr CommandFlag address = {"ip", "ADDRESS", "Client address that the request comes from"};
 constexpr CommandFlag web_origin = {
     "origin", "URL", "Web origin that the request comes from, such as https://shop.example.com"};
-constexpr CommandFlag max_key_lifetime = {"max-key-lifetime", "DURATION",
-                                          "Longest validity of new and changed keys, such as 90d"};
-constexpr CommandFlag resource_scopes = repeatable(
-    {"resource-scopes", "KIND=LIST", "Limit the scopes of keys for such a resource; repeatable"});
-constexpr CommandFlag token_from =
-    repeatable({"token-from", "PLACE",
-                "Where else gateways find tokens: header:NAME[:SCHEME] or query:NAME; repeatable"});
-constexpr CommandFlag meter =
-    repeatable({"meter", "NAME[=SCOPES]", "A meter, and the scopes that count on it; repeatable"});
-constexpr CommandFlag free_environments = {
-    "free", "LIST", "All environments whose checks cost nothing, comma-separated"};
-constexpr CommandFlag on_stale = {"on-stale", "deny|serve",
-                                  "Whether a node that is cut off denies checks or answers them"};
-constexpr CommandFlag stale_for = {"stale-for", "DURATION",
-                                   "With --on-stale serve: for how long at most, such as 15m"};
-constexpr CommandFlag suspend_unused_after = {
-    "suspend-unused-after", "DURATION", "Suspend keys that are unused for this long, such as 90d"};
-constexpr CommandFlag require_customer = {"require-customer", "true|false",
-                                          "Refuse new keys whose owner is not a customer"};
-constexpr CommandFlag derived_tokens = {
-    "derived-tokens", "DURATION", "Allow derived tokens that last up to this long, such as 1h"};
 
-constexpr CommandFlag create_flags[] = {
-    document,
+// `workspaces create` and `workspaces update` share these flags, and help lists them in this order.
+constexpr CommandFlag field_flags[] = {
+    repeatable({"resource-scopes", "KIND=LIST",
+                "Limit the scopes of keys for such a resource; repeatable"}),
+    {"max-key-lifetime", "DURATION", "Longest validity of new and changed keys, such as 90d"},
+    {"suspend-unused-after", "DURATION", "Suspend keys that are unused for this long, such as 90d"},
+    {"on-stale", "deny|serve", "Whether a node that is cut off denies checks or answers them"},
+    {"stale-for", "DURATION", "With --on-stale serve: for how long at most, such as 15m"},
+    {"require-customer", "true|false", "Refuse new keys whose owner is not a customer"},
+    {"derived-tokens", "DURATION", "Allow derived tokens that last up to this long, such as 1h"},
+    repeatable({"token-from", "PLACE",
+                "Where else gateways find tokens: header:NAME[:SCHEME] or query:NAME; repeatable"}),
+    {"free", "LIST", "All environments whose checks cost nothing, comma-separated"},
+    repeatable({"meter", "NAME[=SCOPES]", "A meter, and the scopes that count on it; repeatable"}),
+};
+constexpr CommandFlag create_only_flags[] = {
     {"profile", "NAME", "Start from this built-in profile, such as hostreach"},
     {"slug", "SLUG", unlisted_flag},
     {"name", "TEXT", "Display name"},
     {"prefix", "PREFIX", "Prefix of all its tokens"},
     repeatable({"environment", "NAME[:TAG]", "An environment, and its tag in tokens; repeatable"}),
     overridable({"scopes", "LIST", "Scopes that its keys can have, comma-separated"}),
-    resource_scopes,
-    max_key_lifetime,
-    suspend_unused_after,
-    on_stale,
-    stale_for,
-    require_customer,
-    derived_tokens,
-    token_from,
-    free_environments,
-    meter,
 };
+constexpr auto create_flags = concatenated({document}, create_only_flags, field_flags);
 constexpr CommandFlag get_flags[] = {
     {"counts", "", "Also count its keys by status, and those that expire soon or are unused"},
 };
-constexpr CommandFlag update_flags[] = {
-    document,
-    {"name", "TEXT", "Display name"},
-    resource_scopes,
-    max_key_lifetime,
-    suspend_unused_after,
-    on_stale,
-    stale_for,
-    require_customer,
-    derived_tokens,
-    token_from,
-    free_environments,
-    meter,
+constexpr CommandFlag update_only_flags[] = {
     repeatable({"remove-meter", "NAME", "Remove a meter that no limit uses; repeatable"}),
     {"default-plan", "SLUG", "Make each new owner a customer on this plan"},
     repeatable({"portal-origin", "URL", "A site that may show the portal in a frame; repeatable"}),
@@ -91,6 +64,13 @@ constexpr CommandFlag update_flags[] = {
     {"portal-dark-logo", "FILE", "Logo for the portal's dark scheme"},
     {"if-match", "REVISION", "Update only if the workspace is still at this revision"},
 };
+constexpr auto update_flags =
+    concatenated({document, {"name", "TEXT", "Display name"}}, field_flags, update_only_flags);
+constexpr bool has_help(const WorkspaceField& field) {
+    return field.flag.empty() || std::ranges::count(create_flags, field.flag, &CommandFlag::name) ||
+           std::ranges::count(update_flags, field.flag, &CommandFlag::name);
+}
+static_assert(std::ranges::all_of(workspace_table, has_help), "Add the flag to field_flags.");
 constexpr CommandFlag verify_flags[] = {
     {"file", "FILE", "File to read the token from [standard input]"},
     workspace,

@@ -3,6 +3,8 @@
 
 #include "tools/keyledger/cli/command_line.hpp"
 
+#include <algorithm>
+#include <array>
 #include <span>
 
 namespace keyledger { inline namespace tools {
@@ -46,6 +48,16 @@ std::span<const CommandRow> apply_command_rows();
 std::span<const CommandRow> audit_command_rows();
 // `keyledger backup` and `keyledger restore`.
 std::span<const CommandRow> backup_command_rows();
+
+template <std::size_t First, std::size_t Second, std::size_t Third>
+constexpr auto concatenated(const CommandFlag (&first)[First], const CommandFlag (&second)[Second],
+                            const CommandFlag (&third)[Third]) {
+    std::array<CommandFlag, First + Second + Third> all{};
+    std::ranges::copy(first, all.begin());
+    std::ranges::copy(second, all.begin() + First);
+    std::ranges::copy(third, all.begin() + First + Second);
+    return all;
+}
 
 // For a list that isn't paged. Those with ClientUse::lists have CSV anyway.
 inline constexpr std::string_view csv_output[] = {"csv"};

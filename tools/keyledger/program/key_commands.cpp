@@ -9,7 +9,6 @@
 #include "tools/keyledger/program/commands_table.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace keyledger { inline namespace tools {
 
@@ -58,16 +57,6 @@ constexpr CommandFlag field_flags[] = {
         field_flag(Setting::allowed_origins, "URL",
                    "Web origin that may use the key, such as https://*.example.com; repeatable")),
 };
-
-template <std::size_t First, std::size_t Second, std::size_t Third>
-constexpr auto concatenated(const CommandFlag (&first)[First], const CommandFlag (&second)[Second],
-                            const CommandFlag (&third)[Third]) {
-    std::array<CommandFlag, First + Second + Third> all{};
-    std::ranges::copy(first, all.begin());
-    std::ranges::copy(second, all.begin() + First);
-    std::ranges::copy(third, all.begin() + First + Second);
-    return all;
-}
 
 constexpr CommandFlag new_key_flags[] = {
     {"workspace", "SLUG", "Workspace of the new key; required without --like or --like-ids-file"},

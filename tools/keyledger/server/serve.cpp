@@ -249,7 +249,7 @@ WorkspaceDocument within_format_max(const std::string& name, WorkspaceDocument p
     if (std::ranges::count(shipped_profiles(), name, &ShippedProfile::name) == 0) return profile;
     const auto format = static_cast<std::uint32_t>(settings.format_max);
     FittedProfile fitted = fit_profile(std::move(profile), format, format);
-    for (const OmittedField& field : fitted.omitted)
+    for (const LaterField& field : fitted.omitted)
         logger.warn("profile_field_omitted what=\"{}\"", omission_warning(name, field));
     return std::move(fitted.document);
 }
