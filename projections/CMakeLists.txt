@@ -104,7 +104,7 @@ add_library(projections STATIC
     usage/account_usage.cpp
     usage/check_search.cpp
     usage/day_shares.cpp
-    usage/old_runs.cpp
+    usage/old_formats.cpp
     usage/period_margins.cpp
     usage/usage_pass.cpp
     usage/daily_check.cpp

@@ -6,7 +6,7 @@
 #include "ledger/policy/terms_span.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/evolve.hpp"
-#include "ledger/rules/traded_units.hpp"
+#include "ledger/rules/typed_row.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -39,10 +39,9 @@ std::uint64_t debt_of_replaced_quota(const Circumstances& given, const KeyState&
     if (!main_quota_on(before, cost_meter)) return 0;
     const std::vector<QuotaChange> changes =
         given.state.history().units({.key = before.id, .asked = UnitsAsked::changes}).changes;
-    if (changes.empty()) return 0;
-    const QuotaChange& last = changes.back();
-    if (last.seq != before.plan.seq || !last.before) return 0;
-    return overage_left_by(given, before, *last.before, last.time);
+    const auto edit = std::ranges::find(changes, before.plan.seq, &QuotaChange::seq);
+    if (edit == changes.end() || !edit->before || edit->after) return 0;
+    return overage_left_by(given, before, *edit->before, edit->time);
 }
 
 // Adds as many of an edited plan's customers as one command can settle. PlanKeeper does the rest.
@@ -133,7 +132,7 @@ Timestamp CustomerMeters::running_period_start(std::span<const QuotaChange> chan
         return Timestamp::max();
     Timestamp start = period_start(given_.now);
     for (const QuotaChange& change : changes)
-        if (change.seq == new_period_mark) start = std::max(start, change.time);
+        if (change.restarts_period) start = std::max(start, change.time);
     return start;
 }
 

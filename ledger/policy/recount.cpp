@@ -45,7 +45,7 @@ std::optional<Timestamp> restored_from(const Circumstances& given, const KeyStat
     std::vector<Former> former;
     Timestamp limited_since{}, from{};
     bool is_restored = false;
-    for (const auto& [time, seq, before, after, is_own, debt, debt_refunded] : changes) {
+    for (const auto& [time, seq, before, after, is_own, debt, debt_refunded, restarts] : changes) {
         if (before == after) continue;
         if (before) {
             from = std::max(from, window_start(given, key, *before, time));

@@ -4,7 +4,6 @@
 #include "ledger/policy/customer_calendar.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/rules/billing_period.hpp"
-#include "ledger/rules/traded_units.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -215,7 +214,7 @@ void Settlement::return_credits(std::uint64_t freed) {
 Timestamp Settlement::start_of_equals(const Lot& lot) const {
     Timestamp period = period_start_, start{};
     for (const QuotaChange& one : quota_changes_)
-        if (one.seq == new_period_mark) period = std::max(period, one.time);
+        if (one.restarts_period) period = std::max(period, one.time);
     for (const Timestamp time : {window_start_, period_start_, period})
         if (time <= lot.last) start = std::max(start, time);
     for (const Timestamp time : named_starts_)

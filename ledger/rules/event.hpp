@@ -241,8 +241,8 @@ struct BilledUse {
     friend bool operator==(const BilledUse&, const BilledUse&) = default;
 };
 
-// Checks of one key that look alike, folded into one row. A row with a count of 0 only takes units:
-// it is a charge, or an account's part in the checks before it.
+// Checks of one key that look alike, folded into one row. Rows with a count of 0 charge, refund or
+// pay units: typed_row.hpp tells their meanings apart.
 struct UseRow {
     KeyId key;
     std::uint32_t secret_version = 0;
@@ -271,9 +271,7 @@ struct UseRow {
     std::uint32_t unrestored = 0;  // the part of `refunded` that the quota doesn't get back
     std::optional<BilledUse> billed{};  // only in rows of customers
     bool derived = false;  // the token was derived from the secret; not marked before format 5
-    // Since format 6, in a refund or payment: it concerns the newest units up to this time. In a
-    // customer's report for a day that retention has removed, it is `first`, and `last` is now.
-    // Other rows of that report keep the times of its checks, so there this is now.
+    // Since format 6. Each type in typed_row.hpp that has a time says what it means there.
     Timestamp used_at{};
     // Since format 6, and never with `billed`: the credits that it spends or gets back, and what it
     // takes off the debt that has rested since `used_at`. Summaries keep both for recounts.

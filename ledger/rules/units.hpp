@@ -90,6 +90,7 @@ struct QuotaChange {
     bool is_own = false;  // `after` is not a plan's
     std::uint64_t resting_debt = 0;
     std::uint64_t debt_refunded = 0;  // known only for the newest debt
+    bool restarts_period = false;     // a new billing period begins with it
 };
 
 struct UnitsAnswer {

@@ -42,6 +42,7 @@ struct PaidUnits {
 
 // What notes have in place of an environment.
 inline constexpr const char* credits_note = "#credits";
+inline constexpr const char* trades_note = "#traded";      // has the units in `from_plan`
 inline constexpr std::string_view meter_note = "#meter-";  // and the meter's name
 inline std::string debt_note(Timestamp rests_since) {
     return "#debt-" + std::to_string(rests_since.time_since_epoch().count());

@@ -2,7 +2,7 @@
 
 #include "ledger/rules/lost_history.hpp"
 #include "ledger/rules/overloaded.hpp"
-#include "ledger/rules/traded_units.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "ledger/stored/personal.hpp"
 #include "ledger/values/derived_token.hpp"
 #include "ledger/values/old_hash.hpp"

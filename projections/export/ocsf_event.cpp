@@ -6,6 +6,7 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/review.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "projections/export/event_json.hpp"
 #include "projections/export/exported_event.hpp"
 
@@ -46,10 +47,8 @@ constexpr Activity log_removed{event_log_activity, 2, "Delete"};
 constexpr Activity log_stated{event_log_activity, 99, "Statement"};
 
 bool gives_units_back(const KeysUsed& used) {
-    if (!used.is_charge()) return false;
-    const UseRow& row = used.rows.front();
-    return row.refunded > 0 ||
-           std::ranges::any_of(row.meters->uses, [](const MeterUse& use) { return use.units < 0; });
+    const auto refund = used.is_charge() ? row_as<RefundRow>(used.rows.front()) : std::nullopt;
+    return refund && !refund->is_further_part;
 }
 
 Activity activity_of(NoticeType notice) {

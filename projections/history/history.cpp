@@ -9,6 +9,7 @@
 #include "projections/indexes/access_rows.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/use_list.hpp"
+#include "projections/tables/tables.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -196,6 +197,22 @@ std::map<Timestamp, UsageCounts> all_buckets(const EventLog& log, const KeyId& k
                  return true;
              });
     return found;
+}
+
+PastKey present_key(const Tables& tables, const KeyId& key) {
+    const ReadGuard reading = tables.read();
+    const KeyEntry* entry = tables.find_key(key);
+    return entry ? PastKey{entry->state(), entry->use()} : PastKey{};
+}
+
+std::optional<Event> read_whole_event(const EventLog& log, std::uint64_t seq) {
+    const std::optional<StoredEvent> stored = log.read(seq);
+    return stored ? decode(stored->leaf, stored->personal) : std::nullopt;
+}
+
+std::optional<Event> read_impersonal_event(const EventLog& log, std::uint64_t seq) {
+    const std::optional<StoredEvent> stored = log.read(seq);
+    return stored ? decode(stored->leaf, {}) : std::nullopt;
 }
 
 std::optional<PastEvent> History::event(std::uint64_t seq) const {

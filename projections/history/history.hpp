@@ -23,6 +23,7 @@
 namespace keyledger { inline namespace projections {
 
 class OpenBooks;
+class Tables;
 class UsageIndex;
 
 struct PastEvent {
@@ -42,6 +43,13 @@ struct PastKey {
     bool is_last_charged = false;  // its newest event is a charge; set only for a change to it
     AccountStanding account_standing{};  // History itself doesn't set it
 };
+
+// The key as the tables have it now; empty if they don't. It takes its own ReadGuard.
+PastKey present_key(const Tables& tables, const KeyId& key);
+
+// Nothing if the event can't be read. The second is quicker, and leaves out its erasable values.
+std::optional<Event> read_whole_event(const EventLog& log, std::uint64_t seq);
+std::optional<Event> read_impersonal_event(const EventLog& log, std::uint64_t seq);
 
 enum class KeyEvents : std::uint8_t {
     life_cycle,
@@ -111,6 +119,11 @@ public:
 
     // The last event not later than `time`, among those up to `newest`.
     std::optional<std::uint64_t> seq_at(Timestamp time, std::uint64_t newest) const;
+    // The first event that isn't earlier than `time`, or else the one after `newest`.
+    std::uint64_t seq_from(Timestamp time, std::uint64_t newest) const {
+        const std::optional<std::uint64_t> before = seq_at(time - Duration(1), newest);
+        return before ? *before + 1 : 0;
+    }
 
     // Buckets that begin in [since, until), oldest first, at most `limit`; empty ones are left out.
     std::vector<std::pair<Timestamp, UsageCounts>> usage(const KeyId& key, BucketWidth width,

@@ -1,6 +1,6 @@
 #include "projections/history/limited_checks.hpp"
 
-#include "ledger/stored/event_codec.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "projections/history/archived_uses.hpp"
 
 #include <algorithm>
@@ -50,17 +50,14 @@ std::optional<Timestamp> LimitedChecks::last(const KeyId& key, const KeyUse& use
     std::optional<Timestamp> found;
     bool has_read_all = seqs.size() < limited_events_max;
     for (auto seq = seqs.rbegin(); seq != seqs.rend(); ++seq) {
-        const std::optional<StoredEvent> stored = history_.log().read(*seq);
-        const std::optional<Event> event = stored ? decode(stored->leaf, {}) : std::nullopt;
+        const std::optional<Event> event = read_impersonal_event(history_.log(), *seq);
         if (!event) return latest;
         // Edges report late, so checks are out of order, but none is later than its event.
         if (event->envelope.time < found.value_or(since_)) {
             has_read_all = true;
             break;
         }
-        const auto* used = std::get_if<KeysUsed>(&event->body);
-        if (!used) continue;
-        for (const UseRow& row : used->rows)
+        for (const UseRow& row : rows_of(*event))
             if (row.key == key && row.last >= found.value_or(since_) &&
                 std::ranges::count(denials_by_limit, row.outcome) > 0)
                 found = row.last;

@@ -47,11 +47,7 @@ std::optional<PastEvent> OpenLeaseSearch::read(std::uint64_t seq) {
 }
 
 void OpenLeaseSearch::begin() {
-    const KeyState key = [this] {
-        const ReadGuard reading = tables_.read();
-        const KeyEntry* entry = tables_.find_key(key_);
-        return entry ? entry->state() : KeyState{};
-    }();
+    const KeyState key = present_key(tables_, key_).state;
     quota_ = key.quota();
     stage_ = quota_ ? Stage::leases : Stage::done;
     if (!quota_) return;

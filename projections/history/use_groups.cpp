@@ -12,13 +12,8 @@ constexpr std::size_t uses_per_turn = 64;
 void UseGroups::take(const KeysUsed& used) {
     for (const UseRow& row : used.rows) {
         if (row.key != key_ || row.last < period_.since || row.last >= period_.until) continue;
-        UsageCounts& counts =
-            groups_[grouping_ == UseGrouping::scope ? row.scope
-                                                    : std::to_string(row.secret_version)];
-        counts.by_outcome[static_cast<std::size_t>(row.outcome)] += row.count;
-        counts.cost += row.cost;
-        counts.refunded += row.refunded;
-        counts.excess += row.excess;
+        groups_[grouping_ == UseGrouping::scope ? row.scope : std::to_string(row.secret_version)]
+            .add(counts_of_entry(row));
     }
 }
 

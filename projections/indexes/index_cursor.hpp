@@ -20,6 +20,11 @@ public:
 
     std::optional<std::uint64_t> first_in(SeqRange range);
     std::optional<std::uint64_t> last_in(SeqRange range);
+    // Moves `seq` on to the first event that isn't earlier, or else to `until`. True at an event.
+    bool seek(std::uint64_t& seq, std::uint64_t until) {
+        if (seq < until) seq = first_in({seq, until}).value_or(until);
+        return seq < until;
+    }
 
 private:
     struct List {

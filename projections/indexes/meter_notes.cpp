@@ -1,6 +1,7 @@
 #include "projections/indexes/meter_notes.hpp"
 
 #include "ledger/rules/statement_sums.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "projections/indexes/use_tail.hpp"
 
 #include <algorithm>
@@ -15,8 +16,8 @@ PaidUnits metered_units(const UseRow& row, const MeterUse& use) {
                    .overage = use.overage};
     if (use.units <= 0)
         line.used_at = use.used_at == Timestamp{} ? row.last : use.used_at;
-    else if (row.used_at != Timestamp{})
-        line.used_at = row.first;  // a report for a removed day
+    else if (row_as<LateReportRow>(row) || row_as<LateBillRow>(row))
+        line.used_at = row.first;
     return line;
 }
 

@@ -3,8 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/usage_counts.hpp"
-#include "ledger/rules/traded_units.hpp"
-#include "ledger/rules/units.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/meter_notes.hpp"
 #include "projections/indexes/use_list.hpp"
@@ -156,19 +155,20 @@ std::vector<RecordedUse> recorded_change(const UseRow& row, std::uint64_t seq) {
     std::vector<RecordedUse> parts;
     const auto add_part = [&](Units units, auto number, Timestamp of, const std::string& name) {
         const Duration within = of.time_since_epoch() % std::chrono::minutes(1);
-        parts.push_back({row.key, seq, row.is_of_removed_day() ? row.used_at : row.last,
-                         static_cast<std::uint64_t>(number), recorded_minute(of), Outcome::valid,
-                         units, static_cast<std::uint16_t>(within.count()),
-                         lasting_environment(name)});
+        parts.push_back({row.key, seq, bucket_time(row), static_cast<std::uint64_t>(number),
+                         recorded_minute(of), Outcome::valid, units,
+                         static_cast<std::uint16_t>(within.count()), lasting_environment(name)});
     };
-    const Timestamp reported = row.is_of_removed_day() ? row.first : Timestamp{};
-    if (row.is_of_removed_day()) add_part(Units::reported, row.cost, reported, "");
+    const auto report = row_as<LateReportRow>(row);
+    const Timestamp reported = report ? report->checked_at : Timestamp{};
+    if (report) add_part(Units::reported, row.cost, reported, "");
     if (row.credits_spent != 0) add_part(Units::credits, row.credits_spent, reported, credits_note);
-    if (row.debt_refunded != 0)
-        add_part(Units::overage, row.debt_refunded, Timestamp{}, debt_note(row.used_at));
-    if (row.refunded > 0 && !row.billed && row.used_at != Timestamp{} &&
-        row.used_at < bucket_start(row.last, BucketWidth::day))
-        add_part(Units::plan, -std::int64_t{row.refunded}, row.used_at, "");
+    if (const auto debt = row_as<DebtRefundRow>(row))
+        add_part(Units::overage, debt->units, Timestamp{}, debt_note(debt->rests_since));
+    const auto refund = row.billed ? std::nullopt : row_as<RefundRow>(row);
+    const Timestamp day = bucket_start(row.last, BucketWidth::day);
+    if (refund && refund->units > 0 && refund->until.value_or(day) < day)
+        add_part(Units::plan, 0 - refund->units, *refund->until, "");
     return parts;
 }
 
@@ -181,9 +181,8 @@ void record_paid_units(std::vector<RecordedUse>& parts, const UseRow& row, std::
          {std::pair(Units::plan, line.from_plan), std::pair(Units::credits, line.from_credits),
           std::pair(Units::overage, line.overage)}) {
         if (number == 0) continue;
-        parts.push_back({row.key, seq, row.is_of_removed_day() ? row.used_at : row.last,
-                         static_cast<std::uint64_t>(number), minute, Outcome::valid, units, 0,
-                         name});
+        parts.push_back({row.key, seq, bucket_time(row), static_cast<std::uint64_t>(number), minute,
+                         Outcome::valid, units, 0, name});
     }
 }
 
@@ -205,9 +204,9 @@ std::vector<RecordedUse> recorded_split(const UseRow& row, std::uint64_t seq) {
     const auto add_line = [&](const PaidUnits& line) {
         record_paid_units(parts, row, seq, line, lasting_environment(line.environment));
     };
-    if (is_trade(*row.billed)) {
+    if (const auto trade = row_as<TradeRow>(row)) {
         const PaidUnits gained = traded_units(row);
-        PaidUnits lost{row.billed->refunded_to, row.used_at};
+        PaidUnits lost{trade->from, trade->until};
         lost.add(gained, -1);
         add_line(gained);
         add_line(lost);

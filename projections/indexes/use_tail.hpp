@@ -93,6 +93,13 @@ void each_recorded_use(const UseRow& row, std::uint64_t seq, const auto& take) {
 
 void add(UsageCounts& counts, const RecordedUse& use, BucketWidth width);
 
+// The sums of a UseRow or a DayOfUse, without `paid`.
+UsageCounts counts_of_entry(const auto& entry) {
+    UsageCounts counts{.cost = entry.cost, .refunded = entry.refunded, .excess = entry.excess};
+    counts.by_outcome[static_cast<std::size_t>(entry.outcome)] = entry.count;
+    return counts;
+}
+
 // Filled by the ledger thread, read by any. The lock is held to hand over pointers and at most one
 // block's copy.
 class UseTail {

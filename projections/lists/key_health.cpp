@@ -3,6 +3,7 @@
 #include "ledger/rules/account_standing.hpp"
 #include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "ledger/values/scope.hpp"
 #include "projections/lists/key_filter.hpp"
 
@@ -122,11 +123,8 @@ bool was_refunded(const History& history, const KeyId& payer, Timestamp since, T
     for (const std::uint64_t seq : seqs) {
         const std::optional<PastEvent> past = history.event(seq);
         if (!past || past->event.envelope.time >= start + minute) return false;
-        const auto* used = std::get_if<KeysUsed>(&past->event.body);
-        const auto is_refund = [&](const UseRow& row) {
-            return row.key == payer && row.refunded > 0;
-        };
-        if (used && std::ranges::any_of(used->rows, is_refund)) return true;
+        for (const UseRow& row : rows_of(past->event))
+            if (row.key == payer && row.refunded > 0) return true;
     }
     // The rest of a busy minute may hold the refund. If it doesn't, the next check is denied again.
     return seqs.size() == events_max;

@@ -45,7 +45,7 @@ bool BookFeed::read_on(std::uint64_t until) {
         give_way();
         std::uint64_t bound = customer == customers.end() ? until : customer->seq;
         if (split_seq_ >= std::max(end, position_.needed_from)) bound = std::min(bound, split_seq_);
-        if (end < bound) end = events_.first_in({end, bound}).value_or(bound);
+        events_.seek(end, bound);
         if (end == until) break;
         std::uint64_t rows = book_event_work;
         if (end == bound && end != split_seq_) {

@@ -3,7 +3,7 @@
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/quota.hpp"
-#include "ledger/rules/traded_units.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "ledger/values/calendar.hpp"
 #include "projections/statements/period_lines.hpp"
 
@@ -219,7 +219,7 @@ void change_book_terms(CustomerBook& book, const BookTerms& terms, Timestamp now
 }
 
 Timestamp time_of_units(const UseRow& row, Timestamp now) {
-    return std::min(row.used_at == Timestamp{} ? row.first : row.used_at, now);
+    return std::min(earlier_time(typed_row(row)).value_or(row.first), now);
 }
 
 std::optional<std::string> plan_in_book(const CustomerBook& book, const UseRow& row,
@@ -228,7 +228,7 @@ std::optional<std::string> plan_in_book(const CustomerBook& book, const UseRow& 
     const Timestamp time = time_of_units(row, now);
     const Statement* period = open_period_of(book, time);
     // A period without a split shows no plans, but a refund of its units may be in the next one.
-    if (period && !period->plan_since && row.used_at == Timestamp{}) return period->terms.plan;
+    if (period && !period->plan_since && !earlier_time(typed_row(row))) return period->terms.plan;
     return plan_in_book(book, time);
 }
 
@@ -245,7 +245,8 @@ void book_use(CustomerBook& book, const UseRow& row, Timestamp now, const std::s
     const Timestamp time = refunded > 0 ? std::min(row.first, now) : used_at;
     open_periods(book, time);
     Statement* period = open_period_of(book, time);
-    if (is_trade(use)) return book_at(book, book_trade(period, use, plan, used_at), time, now);
+    if (row_as<TradeRow>(row))
+        return book_at(book, book_trade(period, use, plan, used_at), time, now);
     StatementSums sums{.allowed = static_cast<std::int64_t>(use.checks),
                        .excess = static_cast<std::int64_t>(row.excess)};
     BookedUnits used{static_cast<std::int64_t>(use.units - refunded), use.from_credits,

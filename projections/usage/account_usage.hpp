@@ -2,11 +2,17 @@
 // An account's usage by minute, hour or day: what keys used while they belonged to it, and the
 // charges to the account itself. Its own rows would show only what its quota paid for directly.
 //
-// Summaries from before 0.4.0 don't say when a key moved, and may not set the account's charges
-// apart. For their days, the account's own rows are the better source of units.
+// A *member* is a key while it belongs to the account. Its buckets count whole, except a *shared*
+// bucket, in which it joined or left. That one is divided by its finer buckets, or by its events.
+// A day without finer buckets is divided by the shares that the usage index has for it. In the
+// end, each row counts for the account that its key had at the row's first check.
+//
+// For example, a key used 10 units at 9:15, joined at 9:30, and used 4 at 9:50 and 7 at 11:00. Its
+// day is shared, and so is the hour from 9:00. The minute of 9:50 and the hour from 11:00 count
+// whole. With a charge of 20 to the account itself, the day has 31 units.
 
 #include "projections/history/history.hpp"
-#include "projections/usage/old_runs.hpp"
+#include "projections/usage/old_formats.hpp"
 #include "projections/usage/usage_index.hpp"
 
 #include <cstdint>
@@ -30,19 +36,12 @@ public:
     const Buckets& buckets() const { return buckets_; }
 
 private:
-    // A bucket in which a key joined or left.
     struct SharedBucket {
         Timestamp start;
         BucketWidth width;
         UsageCounts counts;
         UsageCounts read{};  // from its events, which end before `next_seq`
         std::uint64_t next_seq = 0;
-    };
-
-    // A day whose details are removed.
-    struct StatedDay {
-        UsageCounts paid;     // all of the account's own rows
-        UsageCounts charges;  // the part that the summary sets apart as charged to the account
     };
 
     bool step();
@@ -52,12 +51,9 @@ private:
     bool split(const SharedBucket& bucket);
     bool add_day_shares(const SharedBucket& bucket);
     bool add_events(SharedBucket bucket);
-    bool read_stated_days();
-    bool settle_stated_day();
-    bool has_old_summary(Timestamp day) const;
-    bool correct_old_day(Timestamp day, const StatedDay& stated, UsageCounts& counts) const;
+    bool list_removed_days();
+    bool add_removed_day();
     bool add_charges();
-    std::uint64_t seq_before(Timestamp time) const;
 
     const History& history_;
     const Tables& tables_;
@@ -70,9 +66,9 @@ private:
     KeyId key_{};                                        // whose buckets are in `shared_`
     std::vector<Membership> memberships_;                // of that key
     std::vector<SharedBucket> shared_;
-    SeqRange charges_{};                                    // the events that are left
-    std::optional<std::map<Timestamp, StatedDay>> stated_;  // the days that are left
-    OldRuns old_runs_;
+    SeqRange charges_{};                   // the events that are left
+    std::optional<Buckets> removed_days_;  // those that are left, with the account's own rows
+    OldSummaries old_;
     Buckets buckets_;
 };
 

@@ -1,5 +1,6 @@
 #include "projections/usage/check_search.hpp"
 
+#include "ledger/rules/typed_row.hpp"
 #include "projections/tables/key_search.hpp"
 #include "projections/usage/daily_feed.hpp"
 
@@ -50,23 +51,16 @@ std::optional<Timestamp> CheckSearch::details_from() const {
     return reached < removal.until ? std::optional(removal.before) : std::nullopt;
 }
 
-std::uint64_t CheckSearch::first_after(Timestamp time) const {
-    const std::optional<std::uint64_t> last = history_.seq_at(time, tables_.applied());
-    return last ? *last + 1 : 0;
-}
-
 // False while the workspace's keys are still being indexed.
 bool CheckSearch::prepare() {
-    const KeyState subject = [this] {
-        const ReadGuard reading = tables_.read();
-        return subject_.state();
-    }();
+    const KeyState subject = present_key(tables_, subject_.id).state;
     if (subject.is_account() &&
         !index_terms(tables_, subject_.workspace, {account_term(subject.id)}))
         return false;
     since_ = std::max(subject.created_at, question_.since.value_or(subject.created_at));
     begin_ = subject.created_seq;
-    if (question_.since) begin_ = std::max(begin_, first_after(*question_.since - Duration(1)));
+    if (question_.since)
+        begin_ = std::max(begin_, history_.seq_from(*question_.since, tables_.applied()));
     rest_ = {std::max(begin_, tables_.retention()->removal(Details::uses).until),
              question_.start.seq + 1};
     indexed_.add({.events = class_of(UsageGap{})});
@@ -128,8 +122,8 @@ void CheckSearch::open(const Source& source) {
         if (membership.is_member) {
             SeqRange rest{std::max(source.rest.from, membership.since.seq), source.rest.until};
             if (following) {
-                const Timestamp last_recorded = following->since.time + lateness_max;
-                rest.until = std::min(rest.until, first_after(last_recorded));
+                const Timestamp too_late = following->since.time + lateness_max + Duration(1);
+                rest.until = std::min(rest.until, history_.seq_from(too_late, tables_.applied()));
             }
             if (rest.from < rest.until) sources_.push({.key = source.key, .rest = rest});
         }
@@ -189,10 +183,7 @@ bool CheckSearch::matches(const UseRow& row, const Event& event) const {
     if (found == memberships_.end()) return false;
     const Timestamp time =
         std::max<Timestamp>(time_of_use(row.first, row.last), event.envelope.time - lateness_max);
-    const LabelMoment moment = moment_of_use(time, event.envelope.seq);
-    const auto membership = std::ranges::find_if(
-        found->second, [&](const Membership& one) { return one.since.is_before(moment); });
-    return membership != found->second.end() && membership->is_member;
+    return membership_at(found->second, moment_of_use(time, event.envelope.seq))->is_member;
 }
 
 }}  // namespace keyledger::projections

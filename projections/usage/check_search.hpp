@@ -88,7 +88,6 @@ private:
     void advance(Source source);
     bool read(std::uint64_t seq);
     bool matches(const UseRow& row, const Event& event) const;
-    std::uint64_t first_after(Timestamp time) const;
 
     const History& history_;
     const Tables& tables_;

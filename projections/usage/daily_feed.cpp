@@ -1,7 +1,8 @@
 #include "projections/usage/daily_feed.hpp"
 
 #include "ledger/base/thread_pace.hpp"
-#include "projections/usage/day_shares.hpp"
+#include "ledger/rules/typed_row.hpp"
+#include "projections/history/history.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -42,45 +43,29 @@ DailyUse daily_excess_of(const KeyPlaces::Found& found, Timestamp day, std::uint
 
 }  // namespace
 
-const UseRow* charged_row(const Event& event) {
-    const auto* used = std::get_if<KeysUsed>(&event.body);
-    // Later in a command, a charge opens a new account with what its keys had used already.
-    const bool is_charge = used && used->is_charge() && event.envelope.command_events > 0;
-    return is_charge ? &used->rows.front() : nullptr;
-}
-
 DailyFeed::DailyFeed(const Sources& sources, std::uint64_t begin, Take take)
-    : log_(sources.log),
-      tables_(sources.tables),
-      places_(sources.places),
-      labels_(sources.labels),
-      take_(std::move(take)),
-      events_(sources.tables.event_index()),
-      end_(begin) {
+    : from_(sources), take_(std::move(take)), events_(sources.tables.event_index()), end_(begin) {
     events_.add({.events = class_of(KeysUsed{})});
     events_.add({.events = class_of(UsageSummarized{})});
 }
 
 bool DailyFeed::read_on(std::uint64_t until) {
-    if (labels_.end() <= end_ && !labels_.read_on(until)) return false;
-    until = std::min(until, labels_.end());
+    if (from_.labels.end() <= end_ && !from_.labels.read_on(until)) return false;
+    until = std::min(until, from_.labels.end());
     if (end_ >= until) return true;
-    const UseTail::Blocks blocks = tables_.use_tail().blocks();
-    for (std::size_t work = 0; work < daily_step_work; ++end_) {
-        end_ = events_.first_in({end_, until}).value_or(until);
-        if (end_ == until) break;
+    const UseTail::Blocks blocks = from_.tables.use_tail().blocks();
+    for (std::size_t work = 0; work < daily_step_work && events_.seek(end_, until); ++end_) {
         give_way();
         const std::span<const RecordedUse> uses = uses_in_tail(blocks, end_);
         // A charge needs its envelope.
         if (!uses.empty() && std::ranges::all_of(uses, &RecordedUse::knows_first) &&
             (uses.front().count > 0 || uses.front().units == RecordedUse::Units::overdrawn)) {
-            const ReadGuard reading = tables_.read();
+            const ReadGuard reading = from_.tables.read();
             for (const RecordedUse& use : uses) take_use(use, use.first(), false);
             work += uses.size();
             continue;
         }
-        const std::optional<StoredEvent> stored = log_.read(end_);
-        const std::optional<Event> event = stored ? decode(stored->leaf, {}) : std::nullopt;
+        const std::optional<Event> event = read_impersonal_event(from_.log, end_);
         if (!event) return false;
         work += daily_event_work + take_event(*event);
     }
@@ -89,18 +74,12 @@ bool DailyFeed::read_on(std::uint64_t until) {
 
 // Returns the number of its rows.
 std::size_t DailyFeed::take_event(const Event& event) {
-    const ReadGuard reading = tables_.read();
-    if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
-        const UseRow* const charged = charged_row(event);
-        for (const UseRow& row : used->rows) {
-            each_recorded_use(row, event.envelope.seq, [&](const RecordedUse& use) {
-                take_use(use, row.first, &row == charged);
-            });
-        }
-        return used->rows.size();
-    }
+    const ReadGuard reading = from_.tables.read();
+    const UseRow* const charged = charged_row(event);
+    for (const UseRow& row : rows_of(event))
+        each_recorded_use(row, end_, [&](auto use) { take_use(use, row.first, &row == charged); });
     const auto* summary = std::get_if<UsageSummarized>(&event.body);
-    if (!summary) return 0;
+    if (!summary) return rows_of(event).size();
     for (const StatedUse& row : summary->rows) take_stated(row);
     return summary->rows.size();
 }
@@ -118,7 +97,7 @@ void DailyFeed::take_use(const RecordedUse& use, Timestamp first, bool is_charge
     using Units = RecordedUse::Units;
     if (use.is_split()) return;
     if (use.count == 0 && use.units == Units::overdrawn) return;  // an account's part
-    const auto found = places_.find(use.key);
+    const auto found = from_.places.find(use.key);
     if (!found || (use.count == 0 && !is_charged && found->key->record().is_account())) return;
     DayOfUse day{.day = use.last, .outcome = use.outcome, .count = use.count};
     (use.units == Units::refunded ? day.refunded : day.cost) = use.cost;
@@ -126,16 +105,16 @@ void DailyFeed::take_use(const RecordedUse& use, Timestamp first, bool is_charge
                                                 : daily_use_of(*found, day, false);
     const Timestamp time = std::max(time_of_use(first, use.last), Timestamp{});
     daily.time_of_day = time - start_of_day(daily.day);
-    if (!labels_.has_moves(found->key->workspace)) return pass_on(daily, 0);
-    const KeyLabels::OfWorkspace& labels = labels_.of(found->key->workspace);
+    if (!from_.labels.has_moves(found->key->workspace)) return pass_on(daily, 0);
+    const KeyLabels::OfWorkspace& labels = from_.labels.of(found->key->workspace);
     pass_on(daily, labels.at(labels.keys[found->place], moment_of_use(time, end_)).newest_move);
 }
 
 void DailyFeed::take_stated(const StatedUse& row) {
-    const auto found = places_.find(row.key);
+    const auto found = from_.places.find(row.key);
     if (!found) return;
     const bool is_account = found->key->record().is_account();
-    const KeyLabels::OfWorkspace& labels = labels_.of(found->key->workspace);
+    const KeyLabels::OfWorkspace& labels = from_.labels.of(found->key->workspace);
     std::optional<Timestamp> current;
     KeyLabel label;
     for (const DayOfUse& day : row.days) {

@@ -15,9 +15,6 @@ namespace keyledger { inline namespace projections {
 // itself under this outcome, with a count of 0, which older programs add up like any other.
 inline constexpr Outcome own_charges_outcome = Outcome::missing;
 
-// The row of the key or account that the event charges or refunds. Null for any other event.
-const UseRow* charged_row(const Event& event);
-
 // A row counts at its first check, as on a statement. Those of older versions can begin in an
 // earlier quarter of an hour than they end, but summaries count them at their end.
 inline Timestamp time_of_use(Timestamp first, Timestamp last) {
@@ -47,10 +44,7 @@ private:
     void take_stated(const StatedUse& row);
     void pass_on(DailyUse use, std::uint32_t move);
 
-    const EventLog& log_;
-    const Tables& tables_;
-    KeyPlaces& places_;
-    KeyLabels& labels_;
+    const Sources from_;
     const Take take_;
     IndexCursor events_;
     std::uint64_t end_;

@@ -4,8 +4,8 @@
 // A page covers a block of neighbouring keys. A stored page has their running totals from the start
 // of a span of 64 days, so a range within a span is the difference of two pages. New uses collect
 // in memory, and are frozen and then stored in pieces. Parts of days come from pages for each
-// quarter of an hour, which are only ever added to. docs/contributing/storage.md describes the
-// rows.
+// quarter of an hour, which are only ever added to. docs/contributing/storage.md has the rows.
+// If a key uses 5, 7 and 2 units on a span's first days, its pages have 5, 12 and 14.
 
 #include "ledger/log/event_log.hpp"
 #include "ledger/values/outcome.hpp"

@@ -6,6 +6,7 @@
 #include "ledger/log/read_watch.hpp"
 #include "ledger/rules/erasure.hpp"
 #include "ledger/rules/sign_in.hpp"
+#include "projections/history/history.hpp"
 
 #include <algorithm>
 
@@ -49,18 +50,12 @@ KeyLabels::OfWorkspace& KeyLabels::of(const WorkspaceEntry& workspace) {
     return labels;
 }
 
-std::optional<Event> KeyLabels::event_at(std::uint64_t seq) const {
-    const std::optional<StoredEvent> stored = log_.read(seq);
-    return stored ? decode(stored->leaf, stored->personal) : std::nullopt;
-}
-
 bool KeyLabels::read_on(std::uint64_t until) {
     constexpr std::size_t events_per_step = 512;
-    for (std::size_t count = 0; count < events_per_step && end_ < until; ++count, ++end_) {
-        end_ = events_.first_in({end_, until}).value_or(until);
-        if (end_ == until) break;
+    for (std::size_t read = 0; read < events_per_step && events_.seek(end_, until);
+         ++read, ++end_) {
         give_way();
-        const std::optional<Event> event = event_at(end_);
+        const std::optional<Event> event = read_whole_event(log_, end_);
         if (!event) return false;
         const ReadGuard reading = tables_.read();
         const auto* changed = std::get_if<KeyChanged>(&event->body);
@@ -166,7 +161,7 @@ std::optional<std::string> KeyLabels::owner_at(const WorkspaceEntry& workspace, 
     }
     if (!oldest) return tidied(key_.settings.owner);
     if (*oldest->owner == 0) return std::string();
-    const std::optional<Event> event = event_at(oldest->made.seq);
+    const std::optional<Event> event = read_whole_event(log_, oldest->made.seq);
     const auto* changed = event ? std::get_if<KeyChanged>(&event->body) : nullptr;
     if (!changed) return {};
     return tidied(owner_before(log_, *changed, event->envelope.stream_revision));

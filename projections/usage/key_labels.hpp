@@ -110,7 +110,6 @@ public:
                                         const LabelMoment& moment);
 
 private:
-    std::optional<Event> event_at(std::uint64_t seq) const;
     std::uint32_t account_label(const std::optional<KeyId>& account);
     KeyLabel& forget(const KeyPlaces::Found& found);
     bool add_change(const Envelope& envelope, const KeyChanged& changed);

@@ -2,7 +2,8 @@
 
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/read_watch.hpp"
-#include "ledger/stored/event_codec.hpp"
+#include "ledger/rules/typed_row.hpp"
+#include "projections/history/history.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -86,26 +87,20 @@ void LastRefusals::recall_tail() {
 }
 
 void LastRefusals::recall_key(const WorkspaceEntry& workspace, std::uint32_t place, Timestamp now) {
-    const KeyEntry& key = *workspace.keys[place];
-    const KeyUse use = [&] {
-        const ReadGuard reading = tables_.read();
-        return key.use();
-    }();
+    const KeyId& key = workspace.keys[place]->id;
+    const KeyUse use = present_key(tables_, key).use;
     const Timestamp used = use.last_used_at.value_or(Timestamp{});
     const Timestamp since = std::clamp(used, now - health_period, now - rate_refusal_lasts);
-    const std::optional<LastRefusal> minute = last_refused_minute(log_, key.id, since, now);
+    const std::optional<LastRefusal> minute = last_refused_minute(log_, key, since, now);
     if (!minute) return;
     note(workspace.number, {minute->at, place, minute->outcome});
     if (minute->at != bucket_start(used, BucketWidth::minute)) return;
     // A check also passed in that minute, and only the event says which came last.
-    const std::optional<StoredEvent> stored = log_.read(use.last_seq);
-    const std::optional<Event> event = stored ? decode(stored->leaf, {}) : std::nullopt;
-    const auto* checks = event ? std::get_if<KeysUsed>(&event->body) : nullptr;
-    if (!checks) return;
-    for (const UseRow& row : checks->rows) {
-        if (row.key == key.id && row.outcome != Outcome::valid)
+    const std::optional<Event> event = read_impersonal_event(log_, use.last_seq);
+    if (!event) return;
+    for (const UseRow& row : rows_of(*event))
+        if (row.key == key && row.outcome != Outcome::valid)
             note(workspace.number, {row.last, place, row.outcome});
-    }
 }
 
 std::vector<LastRefusal> LastRefusals::recent(const WorkspaceEntry& workspace, Timestamp now) {

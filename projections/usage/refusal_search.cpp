@@ -117,16 +117,10 @@ std::vector<KeyId> RefusalSearch::keys_used(const RefusedSubject& subject, Times
     return keys;
 }
 
-PastKey RefusalSearch::key_now(const KeyId& key) const {
-    const ReadGuard reading = tables_.read();
-    const KeyEntry* entry = tables_.find_key(key);
-    return entry ? PastKey{entry->state(), entry->use()} : PastKey{};
-}
-
 KeyStanding RefusalSearch::standing_now(const KeyId& key) const {
-    KeyStanding standing{.key = key_now(key), .at = period_.now};
+    KeyStanding standing{.key = present_key(tables_, key), .at = period_.now};
     if (const auto& account = standing.key.state.settings.account)
-        standing.account = key_now(*account);
+        standing.account = present_key(tables_, *account);
     return standing;
 }
 
@@ -207,7 +201,7 @@ void RefusalSearch::weigh(const KeyId& key) {
     RefusalCause& cause = causes_.back();
     const std::uint64_t units = find_units(history_.log(), tables_, weight_question(cause, key));
     if (units > (cause.heaviest ? cause.heaviest->units : 0))
-        cause.heaviest = HeaviestKey{key, key_now(key).state.settings.name, units};
+        cause.heaviest = HeaviestKey{key, present_key(tables_, key).state.settings.name, units};
 }
 
 void RefusalSearch::sort() {

@@ -54,7 +54,6 @@ private:
     using GroupName = std::tuple<bool, Outcome, std::optional<KeyId>>;
 
     std::vector<KeyId> keys_used(const RefusedSubject& subject, Timestamp since) const;
-    PastKey key_now(const KeyId& key) const;
     KeyStanding standing_now(const KeyId& key) const;
     Timestamp end_of(Timestamp bucket) const;
     void count(const KeyId& key);

@@ -3,19 +3,14 @@
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/plan.hpp"
-#include "ledger/rules/quota.hpp"
 #include "ledger/rules/statement_sums.hpp"
-#include "ledger/rules/traded_units.hpp"
-#include "projections/indexes/index_cursor.hpp"
 #include "projections/indexes/meter_notes.hpp"
 #include "projections/indexes/statement_rows.hpp"
 #include "projections/tables/index_feed.hpp"
 #include "projections/tables/key_search.hpp"
-#include "projections/usage/old_runs.hpp"
 
 #include <algorithm>
 #include <set>
-#include <string>
 #include <utility>
 
 namespace keyledger { inline namespace projections {
@@ -25,33 +20,13 @@ bool moves_its_key(const KeyChanged& changed) {
     return changed.has(Setting::owner) || changed.has(Setting::account);
 }
 
-bool moves_periods(const QuotaChange& change, const std::string& anchor_before,
-                   const std::string& anchor_after) {
-    return billing_calendar(change.before, anchor_before) !=
-           billing_calendar(change.after, anchor_after);
-}
-
-// A new named quota on `cost` can begin an entry of a statement's `plans`, which no lot may span.
-void cut_at_named_limits(const UnitsQuestion& question, const Envelope& change,
-                         std::vector<QuotaChange>& changes) {
-    if (question.asked >= UnitsAsked::lots) changes.push_back({change.time, change.seq});
-}
-
 void begin_after(UnitsQuestion& question, const Envelope& move) {
     question.since = std::max(question.since, move.time);
     question.after_seq = std::max(question.after_seq, move.seq);
 }
 
-std::uint64_t credits_after(const std::map<std::uint64_t, std::int64_t>& credited,
-                            std::uint64_t held, SeqRange range) {
-    auto sum = static_cast<std::int64_t>(held);
-    for (auto one = credited.lower_bound(range.from);
-         one != credited.end() && one->first < range.until; ++one)
-        sum = std::clamp(sum + one->second, -1000 * credits_max, 1000 * credits_max);
-    return static_cast<std::uint64_t>(std::max<std::int64_t>(sum, 0));
-}
-
-// A payer can have thousands of credits. The index tells them from changes without reading them.
+// Keeps only the first event and the KeyChanged events. A payer can have thousands of credits,
+// which only a count needs, and the index tells them from changes without reading them.
 void keep_changes_of_life(const LogBefore& past, std::vector<std::uint64_t>& life) {
     constexpr std::size_t few = 16;
     const auto created = life.size() > few ? past.history.event(life.front()) : std::nullopt;
@@ -66,35 +41,12 @@ void keep_changes_of_life(const LogBefore& past, std::vector<std::uint64_t>& lif
     }
 }
 
-// The newest change that has replaced a quota without a window; null if there is none.
+// The newest change that has replaced a `never` quota, whose debt rests since then. May be null.
 QuotaChange* newest_rest(std::vector<QuotaChange>& changes) {
     const auto found = std::find_if(changes.rbegin(), changes.rend(), [](const QuotaChange& one) {
         return never_resets(one.before);
     });
     return found == changes.rend() ? nullptr : &*found;
-}
-
-// The seqs of the summaries that name the key.
-std::set<std::uint64_t> summaries_naming(const LogBefore& past, const KeyId& key) {
-    std::set<std::uint64_t> seqs;
-    past.history.log().rows(Family::history, summary_row_key(key, 0),
-                            summary_row_key(key, past.end),
-                            [&](std::string_view row, std::string_view) {
-                                seqs.insert(load_u64(row.substr(row.size() - u64_bytes)));
-                                return true;
-                            });
-    return seqs;
-}
-
-// Those from before 0.4.0 don't set an account's own charges apart.
-bool has_old_summary_since(const LogBefore& past, const KeyId& account, Timestamp since) {
-    const std::set<std::uint64_t> summaries = summaries_naming(past, account);
-    const auto first = summaries.lower_bound(past.seq_from(since));
-    if (first == summaries.end()) return false;
-    OldRuns runs(past.history, past.tables);
-    while (!runs.is_complete())
-        if (!runs.read_on()) return true;
-    return runs.contains(*first);
 }
 
 }  // namespace
@@ -106,22 +58,31 @@ void UnitsReading::read(std::uint64_t end) {
     read_life(past);
     if (question_.asked >= UnitsAsked::lots) read_refunded_debt(past);
     if (payer_.revision == 0 || question_.asked == UnitsAsked::changes) return;
-    if (question_.meter == checks_meter && question_.asked == UnitsAsked::count)
-        read_older_checks(past);
+    if (question_.meter == checks_meter && question_.asked == UnitsAsked::count) {
+        // A customer's own rows count their checks only from format 6.
+        const std::uint64_t seq = std::min(split_format_seq(log_), end - 1);
+        const auto raise = payer_.created_seq < seq ? past.history.event(seq) : std::nullopt;
+        if (raise && raise->event.envelope.time >= question_.since) {
+            begin_after(own_.scope().question, raise->event.envelope);
+            find_stays(past);
+            old_checks_ = old_checks_of(past, std::exchange(stays_, {}), raise->event.envelope);
+        }
+    }
     own_.read(past);
     if (!question_.meter.empty()) return;
     const bool has_removed_days =
         std::max(question_.since, payer_.created_at) < past.removed.before;
     if (charges_) {
         charges_->read(past);
-        find_members(past);
-        for (auto& member : members_) member.second.read(past);
+        find_stays(past);
+        for (auto& [key, stay] : stays_) stay.read(past);
         has_old_summary_ =
             has_removed_days && has_old_summary_since(past, payer_.id, question_.since);
     }
     if (question_.asked != UnitsAsked::count) return;
-    if (question_.after_seq == 0) read_credits(past);
+    if (question_.after_seq == 0) old_credits_.read(past, payer_, own_, credits_since_);
     if (payer_.origin != Origin::imported || payer_.created_at < question_.since) return;
+    // An import states what a key had used before as a lease, right after the key is created.
     if (has_removed_days) imported_.reset();
     for (const std::uint64_t seq :
          past.history.key_events(payer_.id, payer_.created_seq + 1, 1, KeyEvents::with_leases)) {
@@ -130,6 +91,7 @@ void UnitsReading::read(std::uint64_t end) {
     }
 }
 
+// Follows the payer's own events, and for a question about lots or changes those of its plans.
 void UnitsReading::read_life(const LogBefore& past) {
     const History& history = past.history;
     auto own = history.newest_key_events(question_.key, past.end, SIZE_MAX, KeyEvents::life_cycle);
@@ -154,12 +116,9 @@ void UnitsReading::read_refunded_debt(const LogBefore& past) {
     QuotaChange* rest = newest_rest(changes_);
     if (!rest || rest->resting_debt == 0) return;
     const Timestamp first = bucket_start(rest->time, BucketWidth::day);
-    const Timestamp kept = std::max(first, past.removed.before);
-    auto days = all_buckets(log_, payer_.id, BucketWidth::stated_day, first, kept);
-    days.merge(past.buckets(payer_.id, BucketWidth::day, kept,
-                            tables_.ledger_time() + length_of(BucketWidth::day)));
     const std::string note = debt_note(rest->time);
-    for (const auto& [day, counts] : days)
+    for (const auto& [day, counts] :
+         past.buckets(payer_.id, BucketWidth::day, first, past.tomorrow()))
         for (const PaidUnits& line : counts.paid)
             if (line.environment == note)
                 rest->debt_refunded += static_cast<std::uint64_t>(line.overage);
@@ -167,27 +126,16 @@ void UnitsReading::read_refunded_debt(const LogBefore& past) {
 
 void UnitsReading::follow_payer(const Event& event) {
     const Envelope& envelope = event.envelope;
-    const KeySettings& settings = payer_.settings;
     if (const auto* set = std::get_if<PlanSet>(&event.body)) {
-        if (envelope.workspace == payer_.workspace && set->slug == settings.plan &&
-            !settings.quota && set->before.quota != set->after.quota) {
-            changes_.push_back({envelope.time, envelope.seq, quota_under(set->before, settings),
-                                quota_under(set->after, settings)});
-            if (question_.asked == UnitsAsked::lots &&
-                moves_periods(changes_.back(), settings.billing_anchor, settings.billing_anchor))
-                changes_.push_back({envelope.time, new_period_mark});
-        } else if (envelope.workspace == payer_.workspace && set->slug == settings.plan &&
-                   set->before.named_limits != set->after.named_limits) {
-            cut_at_named_limits(question_, envelope, changes_);
-        }
+        follow_plan(envelope, *set);
     } else if (const auto* used = std::get_if<KeysUsed>(&event.body); used && used->is_charge()) {
         for (const UseRow& row : used->rows) {
-            const bool lessens = row.debt_refunded != 0 && row.key == payer_.id;
-            if (QuotaChange* rest = lessens ? newest_rest(changes_) : nullptr)
-                rest->debt_refunded += static_cast<std::uint64_t>(row.debt_refunded);
+            const auto refund = row.key == payer_.id ? row_as<DebtRefundRow>(row) : std::nullopt;
+            if (QuotaChange* rest = refund ? newest_rest(changes_) : nullptr)
+                rest->debt_refunded += static_cast<std::uint64_t>(refund->units);
         }
     } else if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) {
-        // What an imported key had used before is no usage. A node's lease ends later.
+        // Only the lease of an import ends at the moment of the key's creation.
         if (leased->of_key == payer_.id && payer_.origin == Origin::imported &&
             leased->until == payer_.created_at && leased->until >= question_.since)
             imported_ = leased->units;
@@ -195,12 +143,15 @@ void UnitsReading::follow_payer(const Event& event) {
     if (const KeyId* key = key_of(event.body); !key || *key != question_.key) return;
     if (const auto* created = std::get_if<KeyCreated>(&event.body))
         payer_ = born(envelope, *created, {});
-    else if (const auto* changed = std::get_if<KeyChanged>(&event.body))
+    if (const auto* changed = std::get_if<KeyChanged>(&event.body))
         follow_change(envelope, *changed);
-    else if (const auto* credited = std::get_if<KeyCredited>(&event.body))
-        follow_credit(envelope, *credited);
+    if (const auto* bought = std::get_if<KeyCredited>(&event.body);
+        bought && bought->meter.empty()) {
+        old_credits_.add(envelope.seq, bought->net_units());
+        if (envelope.time >= credits_since_) paid_debts_ += bought->spent;
+    }
     if (!question_.meter.empty()) return;
-    // A plain account has rows only for what its quota has counted.
+    // The event may have created a plain account, or turned one into a customer.
     const bool has_members = is_plain_account() && question_.asked == UnitsAsked::count;
     own_.scope().only_charges = is_plain_account() && !has_members;
     if (!has_members)
@@ -209,10 +160,27 @@ void UnitsReading::follow_payer(const Event& event) {
         charges_ = UnitTally({.question = question_, .only_charges = true});
 }
 
-void UnitsReading::follow_credit(const Envelope& envelope, const KeyCredited& credited) {
-    if (!credited.meter.empty()) return;
-    credited_[envelope.seq] = credited.net_units();
-    if (envelope.time >= credits_since_) paid_debts_ += credited.spent;
+void UnitsReading::follow_plan(const Envelope& envelope, const PlanSet& set) {
+    const KeySettings& settings = payer_.settings;
+    if (envelope.workspace != payer_.workspace || set.slug != settings.plan) return;
+    if (!settings.quota && set.before.quota != set.after.quota)
+        add_change({envelope.time, envelope.seq, quota_under(set.before, settings),
+                    quota_under(set.after, settings)},
+                   settings.billing_anchor);
+    else if (set.before.named_limits != set.after.named_limits)
+        cut_at_named_limits(envelope);
+}
+
+void UnitsReading::add_change(QuotaChange change, const std::string& anchor_before) {
+    change.restarts_period = billing_calendar(change.before, anchor_before) !=
+                             billing_calendar(change.after, payer_.settings.billing_anchor);
+    changes_.push_back(std::move(change));
+}
+
+// No lot may span a change of named limits: a receipt must tell the units of its own terms, and a
+// new named quota on `cost` can begin an entry of a statement's `plans`.
+void UnitsReading::cut_at_named_limits(const Envelope& envelope) {
+    if (question_.asked >= UnitsAsked::lots) changes_.push_back({envelope.time, envelope.seq});
 }
 
 void UnitsReading::follow_change(const Envelope& envelope, const KeyChanged& changed) {
@@ -221,17 +189,14 @@ void UnitsReading::follow_change(const Envelope& envelope, const KeyChanged& cha
     const std::string anchor = payer_.settings.billing_anchor;
     assign_settings(payer_.settings, changed.after, changed.changed);
     if ((changed.changed & terms) != 0) {
-        changes_.push_back({changed.effective_at.value_or(envelope.time), envelope.seq,
-                            changed.quota_before(), changed.quota_after(),
-                            changed.after.quota.has_value()});
-        if (question_.asked == UnitsAsked::lots &&
-            (changed.before.closed_at ||
-             moves_periods(changes_.back(), anchor, payer_.settings.billing_anchor)))
-            changes_.push_back({changes_.back().time, new_period_mark});
+        add_change({changed.effective_at.value_or(envelope.time), envelope.seq,
+                    changed.quota_before(), changed.quota_after(), changed.after.quota.has_value()},
+                   anchor);
+        if (changed.before.closed_at) changes_.back().restarts_period = true;
     } else if (changed.has(Setting::named_limits)) {
-        cut_at_named_limits(question_, envelope, changes_);
+        cut_at_named_limits(envelope);
     }
-    // After a plan's event, another one states the debt.
+    // A PlanSet can't state each payer's debt, so a KeyChanged that changes nothing follows it.
     if (QuotaChange* rest = changed.resting_debt > 0 ? newest_rest(changes_) : nullptr)
         rest->resting_debt = changed.resting_debt;
     if (!moves_its_key(changed)) return;
@@ -244,7 +209,7 @@ void UnitsReading::follow_change(const Envelope& envelope, const KeyChanged& cha
     }
 }
 
-void UnitsReading::find_members(const LogBefore& past) {
+void UnitsReading::find_stays(const LogBefore& past) {
     std::set<KeyId> keys;
     {
         const ReadGuard reading = tables_.read();
@@ -252,15 +217,14 @@ void UnitsReading::find_members(const LogBefore& past) {
         for (const std::size_t place : places_with(tables_, workspace, account_term(payer_.id)))
             if (place < workspace.keys.size()) keys.insert(workspace.keys[place]->id);
     }
-    // Those that have left, perhaps only after `end`.
+    // The tables have the present members. Others have left since, perhaps only after `past.end`.
     IndexCursor changes(tables_.event_index());
     changes.add({.events = class_of(KeyChanged{}),
                  .workspace = workspace_in_index(tables_, payer_.workspace)});
     const Timestamp day = bucket_start(question_.since, BucketWidth::day);
-    SeqRange range{std::max(past.seq_from(day), payer_.created_seq), log_.next_seq()};
-    while (const std::optional<std::uint64_t> seq = changes.first_in(range)) {
-        range.from = *seq + 1;
-        const std::optional<PastEvent> read = past.history.event(*seq);
+    std::uint64_t left = std::max(past.seq_from(day), payer_.created_seq);
+    for (const std::uint64_t end = log_.next_seq(); changes.seek(left, end); ++left) {
+        const std::optional<PastEvent> read = past.history.event(left);
         const auto* changed = read ? std::get_if<KeyChanged>(&read->event.body) : nullptr;
         if (changed && changed->before.account == payer_.id) keys.insert(changed->key);
     }
@@ -270,32 +234,11 @@ void UnitsReading::find_members(const LogBefore& past) {
             if (const auto read = past.history.event(seq)) follow_member(read->event);
 }
 
-// Before format 6, only the buckets of a customer's keys count their checks.
-void UnitsReading::read_older_checks(const LogBefore& past) {
-    const std::uint64_t seq = std::min(split_format_seq(log_), past.end - 1);
-    const auto move = payer_.created_seq < seq ? past.history.event(seq) : std::nullopt;
-    if (!move || move->event.envelope.time < question_.since) return;
-    begin_after(own_.scope().question, move->event.envelope);
-    find_members(past);
-    for (auto& [key, stay] : std::exchange(members_, {})) {
-        UnitTally::Scope& scope = stay.scope();
-        if (scope.question.after_seq > seq) continue;
-        scope.question.meter.clear();
-        if (scope.until.seq == 0 || scope.until.seq > seq)
-            scope.until = {move->event.envelope.time, seq + 1};
-        stay.read(past);
-        older_checks_ += stay.answer().checks;
-    }
-}
-
 void UnitsReading::follow_member(const Event& event) {
     const Envelope& envelope = event.envelope;
-    const auto each_stay = [&](const KeyId& key, const auto& visit) {
-        for (auto [stay, end] = members_.equal_range(key); stay != end; ++stay) visit(stay->second);
-    };
-    if (const auto* used = std::get_if<KeysUsed>(&event.body))
-        for (const UseRow& row : used->rows)
-            each_stay(row.key, [&](UnitTally& stay) { stay.add(row, envelope.seq); });
+    for (const UseRow& row : rows_of(event))
+        for (auto [stay, end] = stays_.equal_range(row.key); stay != end; ++stay)
+            stay->second.add(row, envelope.seq);
     const auto* created = std::get_if<KeyCreated>(&event.body);
     const auto* changed = std::get_if<KeyChanged>(&event.body);
     if (!created && !(changed && moves_its_key(*changed))) return;
@@ -303,46 +246,15 @@ void UnitsReading::follow_member(const Event& event) {
         UnitsQuestion question = question_;
         question.key = envelope.stream.key;
         if (changed) begin_after(question, envelope);
-        members_.emplace(question.key, UnitTally({.question = question}));
+        stays_.emplace(question.key, UnitTally({.question = question}));
     }
     if (!changed) return;
-    each_stay(changed->key, [&](UnitTally& stay) {
-        UnitTally::Scope& scope = stay.scope();
+    for (auto [stay, end] = stays_.equal_range(changed->key); stay != end; ++stay) {
+        UnitTally::Scope& scope = stay->second.scope();
         scope.moves.push_back({envelope.time, envelope.seq});
         if (changed->before.account == payer_.id && scope.until.seq == 0)
             scope.until = scope.moves.back();
-    });
-}
-
-// Where rows don't say what credits paid, it takes the balance at `since`, and so a replay.
-void UnitsReading::read_credits(const LogBefore& past) {
-    const std::uint64_t first = past.seq_from(credits_since_);
-    const std::uint64_t first_credit = credited_.empty() ? past.end : credited_.begin()->first;
-    const bool is_stated = payer_.is_customer()
-                               ? !own_.has_unstated_units() && split_format_seq(log_) < past.end
-                               : split_format_seq(log_) < std::max(first, first_credit);
-    if (is_stated) return;
-    held_seq_ = first;
-    held_ = credits_after(credited_, 0, {0, first});
-    if (held_ == 0) return;
-    {
-        const ReadGuard reading = tables_.read();
-        const KeyEntry& entry = *tables_.find_key(payer_.id);
-        const bool is_unspent = credits_of(entry.use()) >= credits_after(credited_, 0, {0, no_end});
-        if (is_unspent && entry.state().seq < past.end) return;
     }
-    // A replay begins at a summary, and needs all details from there on.
-    const std::set<std::uint64_t> summaries = summaries_naming(past, payer_.id);
-    const auto next = summaries.lower_bound(first);
-    const std::uint64_t base = next == summaries.begin() ? payer_.created_seq : *std::prev(next);
-    if (const auto begun = base < past.removed.until ? past.history.event(base) : std::nullopt) {
-        const Timestamp day = bucket_start(begun->event.envelope.time, BucketWidth::day);
-        const Timestamp until = std::min(credits_since_, past.removed.before);
-        knows_credits_ = all_buckets(log_, payer_.id, BucketWidth::stated_day, day, until).empty();
-    }
-    const auto then =
-        knows_credits_ ? past.history.key_at(payer_.id, first - 1, SIZE_MAX) : std::nullopt;
-    held_ = then ? credits_of(then->use) : 0;
 }
 
 bool UnitsReading::add(const Event& event) {
@@ -371,22 +283,21 @@ std::optional<KeyId> UnitsReading::only_key() const {
 UnitsAnswer UnitsReading::answer() const {
     UnitsAnswer answer = own_.answer();
     answer.changes = changes_;
-    answer.units += older_checks_;
+    answer.units += old_checks_;
     if (question_.asked != UnitsAsked::count || !question_.meter.empty()) return answer;
     if (charges_) {
         UnitsAnswer sum = charges_->answer();
-        for (const auto& member : members_) sum.units += member.second.answer().units;
-        // The portal's accounts take over a key's count.
+        for (const auto& [key, stay] : stays_) sum.units += stay.answer().units;
+        // The account's own rows can have more: an account that the portal has created takes over
+        // a key's count, and an old summary doesn't say which units were charges.
         const bool may_have_more = is_shared_account(payer_) || has_old_summary_;
         answer.unpaid = answer.units = std::max(sum.units, may_have_more ? answer.units : 0);
     }
     answer.units += imported_.value_or(0);
     answer.lacks_import = !imported_;
     if (payer_.is_customer() && !own_.has_unstated_units()) return answer;
-    answer.knows_credits = knows_credits_;
-    if (held_seq_) answer.credits_had = credits_after(credited_, held_, {*held_seq_, no_end});
-    const std::uint64_t spent = static_cast<std::uint64_t>(own_.credits_spent()) + paid_debts_;
-    const bool is_replayed = held_seq_ && knows_credits_;
+    const std::uint64_t spent = own_.credits_spent() + paid_debts_;
+    const bool is_replayed = old_credits_.fill_in(answer);
     if (static_cast<std::int64_t>(spent) > 0 && !is_replayed) answer.from_credits += spent;
     return answer;
 }
@@ -400,14 +311,9 @@ std::uint64_t find_units(const EventLog& log, const Tables& tables, const UnitsQ
 std::map<Timestamp, MeterSums> find_meter_usage(const LogBefore& past, const KeyId& key,
                                                 BucketWidth width, Timestamp since,
                                                 Timestamp until) {
-    const Timestamp kept = std::max(since, past.removed.before);
     until = bucket_start(until - Duration(1), width) + length_of(width);
-    auto buckets = past.buckets(key, width, kept, until);
-    if (width == BucketWidth::day && since < kept)
-        buckets.merge(all_buckets(past.history.log(), key, BucketWidth::stated_day, since,
-                                  std::min(until, kept)));
     std::map<Timestamp, MeterSums> found;
-    for (const auto& [start, counts] : buckets) {
+    for (const auto& [start, counts] : past.buckets(key, width, since, until)) {
         for (const PaidUnits& line : counts.paid) {
             const std::string meter(meter_of_note(line));
             if (!meter.empty() && !is_built_in_meter(meter) && line.total() != 0)

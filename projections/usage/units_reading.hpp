@@ -1,6 +1,18 @@
 #pragma once
 // Answers a UnitsQuestion (ledger/rules/units.hpp), however many events that takes.
+//
+// The *payer* is the key or account that the question names. A reading first follows the payer's
+// own events, which say what it is and when its quota changed. Then UnitTallies list the units.
+// One is enough for a key or a customer, whose rows have all their units. A plain account has rows
+// only for what its quota counted. So its count takes a tally of the charges to the account itself,
+// and one for each *stay*: the time from when a key joined it until that key left.
+//
+// A reading gives the same answer whether it has read an event from the log or got it by add().
+//
+// For example, a plain account is charged 20 units. A key with 100 units of its own joins it, uses
+// 30, and leaves. The account's count is 20 + 30, of which a refund to it can reach only the 20.
 
+#include "projections/usage/old_formats.hpp"
 #include "projections/usage/unit_tally.hpp"
 
 #include <cstdint>
@@ -33,12 +45,12 @@ private:
     bool is_plain_account() const { return payer_.is_account() && !payer_.is_customer(); }
     void read_life(const LogBefore& past);
     void read_refunded_debt(const LogBefore& past);
-    void find_members(const LogBefore& past);
-    void read_older_checks(const LogBefore& past);
-    void read_credits(const LogBefore& past);
+    void find_stays(const LogBefore& past);
     void follow_payer(const Event& event);
     void follow_change(const Envelope& envelope, const KeyChanged& changed);
-    void follow_credit(const Envelope& envelope, const KeyCredited& credited);
+    void follow_plan(const Envelope& envelope, const PlanSet& set);
+    void add_change(QuotaChange change, const std::string& anchor_before);
+    void cut_at_named_limits(const Envelope& envelope);
     void follow_member(const Event& event);
 
     const EventLog& log_;
@@ -49,17 +61,15 @@ private:
     UnitTally own_;
 
     // The rest is for UnitsAsked::count.
-    std::optional<UnitTally> charges_;                // to a plain account itself
-    std::multimap<KeyId, UnitTally> members_;         // one for each time that a key was in it
-    std::map<std::uint64_t, std::int64_t> credited_;  // by seq
-    Timestamp credits_since_{};  // `since`, or the start of its day if that is removed
-    std::uint64_t paid_debts_ = 0;
-    std::uint64_t older_checks_ = 0;  // of a customer, before format 6
-    // Unless rows state their credits: the first event, and the credits before it, at least.
-    std::optional<std::uint64_t> held_seq_;
-    std::uint64_t held_ = 0;
+    std::optional<UnitTally> charges_;       // to a plain account itself
+    std::multimap<KeyId, UnitTally> stays_;  // by key
+    Timestamp credits_since_{};              // `since`, or the start of its day if that is removed
+    std::uint64_t paid_debts_ = 0;           // by credits, when they were bought
+    // What an imported key had used before. Nothing if retention has removed that.
     std::optional<std::uint64_t> imported_ = 0;
-    bool has_old_summary_ = false, knows_credits_ = true;
+    ReplayedCredits old_credits_;
+    std::uint64_t old_checks_ = 0;
+    bool has_old_summary_ = false;
 };
 
 // The units as of now, on the caller's thread.

@@ -23,6 +23,12 @@ struct Membership {
     bool is_member = false;
 };
 
+// The one that holds at the moment. The last of UsageIndex::memberships() has no beginning.
+inline auto membership_at(const std::vector<Membership>& all, const LabelMoment& moment) {
+    return std::find_if(all.begin(), all.end() - 1,
+                        [&](const Membership& one) { return one.since.is_before(moment); });
+}
+
 // Any thread but the ledger's. The arguments outlive it, and the tables have applied the log.
 class UsageIndex {
 public:

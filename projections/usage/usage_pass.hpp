@@ -1,6 +1,10 @@
 #pragma once
 // One pass over the sums of a workspace, which credits each use to the owner and account that had
 // the key at the time.
+//
+// A *move* changes a key's owner or account. The index has each key's total, and what it used after
+// each move. If a key has 90 units in the period, 60 of them after it moved from Ann to Bob, the
+// pass gives Bob 60, undoes the move in the key's label, and gives Ann the other 30.
 
 #include "projections/usage/period_margins.hpp"
 

@@ -5,6 +5,7 @@
 #include "ledger/policy/key_change.hpp"
 #include "ledger/policy/recount.hpp"
 #include "ledger/rules/billing_period.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "projections/history/open_leases.hpp"
 #include "projections/history/running_period.hpp"
@@ -132,8 +133,7 @@ bool PendingHistory::bills_earlier_use(const KeyChanged& move) const {
     const auto opens = [&](const Event& event) {
         const auto* used = std::get_if<KeysUsed>(&event.body);
         const UseRow* row = used && used->is_charge() ? &used->rows.front() : nullptr;
-        return row != nullptr && row->key == account.id && row->billed &&
-               row->billed->units > row->cost && row->billed->refunded_to.empty();
+        return row != nullptr && row->key == account.id && row_as<OpeningBillRow>(*row);
     };
     if (sealed_ && account.created_seq >= tables_.next_seq())
         return std::ranges::any_of(*sealed_, opens, &SealedEvent::event);

@@ -12,8 +12,7 @@
 namespace keyledger { inline namespace replication {
 
 std::optional<Event> logged_event(const EventLog& log, std::uint64_t seq) {
-    const std::optional<StoredEvent> stored = seq < log.next_seq() ? log.read(seq) : std::nullopt;
-    return stored ? decode(stored->leaf, stored->personal) : std::nullopt;
+    return seq < log.next_seq() ? read_whole_event(log, seq) : std::nullopt;
 }
 
 std::optional<UnitsAnswer> Readings::ask(const UnitsQuestion& question) {

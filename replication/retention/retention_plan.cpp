@@ -55,8 +55,7 @@ std::optional<DetailsRemoved> due_removal(const RetentionState& state, Details d
 EventTimes event_times(const History& history, std::uint64_t newest) {
     EventTimes events;
     events.first_from = [&history, newest](Timestamp time) {
-        const auto last_before = history.seq_at(time - Duration(1), newest);
-        return last_before ? *last_before + 1 : 0;
+        return history.seq_from(time, newest);
     };
     events.time_of = [&history, newest](std::uint64_t seq) {
         const auto event = history.event(std::min(seq, newest));

@@ -3,7 +3,7 @@
 #include "projections/usage/units_reading.hpp"
 
 #include "ledger/log/memory_log.hpp"
-#include "ledger/rules/traded_units.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "replication/commit/check_batches.hpp"
 #include "tests/support/limit_commands.hpp"
 #include "tests/support/randomness.hpp"
@@ -52,9 +52,7 @@ struct Shop {
         REQUIRE(log.append(builder.batch()).has_value());
         for (const SealedEvent& sealed : builder.events()) {
             tables.apply(sealed.event, sealed.leaf);
-            const auto* used = std::get_if<KeysUsed>(&sealed.event.body);
-            if (!used) continue;
-            for (const UseRow& row : used->rows)
+            for (const UseRow& row : rows_of(sealed.event))
                 if (row.billed) bill(row);
         }
         tables.publish();

@@ -11,6 +11,7 @@
 #include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/node_formats.hpp"
 #include "ledger/rules/quota.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/tables/balance_watch.hpp"
 #include "projections/usage/daily_feed.hpp"
@@ -263,9 +264,7 @@ bool write_billed_meters(JsonWriter& writer, const AdminDoor& door, const Receip
     for (std::uint64_t i = 0; i < receipt.events; ++i) {
         const std::optional<PastEvent> read = door.history().event(receipt.first_seq + i);
         if (!read) return false;
-        const auto* used = std::get_if<KeysUsed>(&read->event.body);
-        if (!used) continue;
-        for (const UseRow& row : used->rows) {
+        for (const UseRow& row : rows_of(read->event)) {
             for (const MeterUse& use : row.meters->uses) {
                 const auto amount = std::ranges::find(meters, use.meter, &MeterAmount::meter);
                 if (row.key == key && amount != meters.end())

@@ -105,16 +105,11 @@ EventOrder read_event_order(QueryReader& query) {
 EventSearch::EventSearch(const AdminDoor& door, EventFilter filter, const EventRange& range)
     : door_(door), filter_(std::move(filter)), order_(range.order), begin_(range.begin) {
     const std::uint64_t applied = door_.tables().applied();
-    if (filter_.since) begin_ = std::max(begin_, first_at(*filter_.since, applied));
+    if (filter_.since) begin_ = std::max(begin_, door_.history().seq_from(*filter_.since, applied));
     next_ = begin_;
     if (order_ == EventOrder::oldest) return;
     next_ = std::min(range.end.value_or(applied + 1), applied + 1);
-    if (filter_.until) next_ = std::min(next_, first_at(*filter_.until, applied));
-}
-
-std::uint64_t EventSearch::first_at(Timestamp time, std::uint64_t newest) const {
-    const auto earlier = door_.history().seq_at(time - Duration(1), newest);
-    return earlier ? *earlier + 1 : 0;
+    if (filter_.until) next_ = std::min(next_, door_.history().seq_from(*filter_.until, applied));
 }
 
 // The index follows sessions as they were created. Older versions also let administrators turn a
@@ -266,7 +261,8 @@ EventSearch::Step EventSearch::step(std::uint64_t newest, std::string& out) {
     if (!chosen_at_ || newest > *chosen_at_) {
         chosen_at_ = newest;
         choose_lists();
-        end_ = filter_.until && ascends ? first_at(*filter_.until, newest) : newest + 1;
+        end_ = filter_.until && ascends ? door_.history().seq_from(*filter_.until, newest)
+                                        : newest + 1;
     }
     for (std::size_t looked = 0; looked < events_per_slice; ++looked) {
         const SeqRange rest = ascends ? SeqRange{next_, end_} : SeqRange{begin_, next_};

@@ -83,7 +83,6 @@ private:
     std::vector<KeyId> listed_actors() const;
     std::optional<std::uint64_t> next_listed(SeqRange range);
     std::optional<std::uint64_t> next_of_key(SeqRange range);
-    std::uint64_t first_at(Timestamp time, std::uint64_t newest) const;
     bool show(std::uint64_t seq, std::string& out);
     bool matches(const Event& event) const;
     bool is_asked_actor(const Actor& actor) const;

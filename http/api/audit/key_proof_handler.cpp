@@ -110,9 +110,7 @@ std::optional<ProofStart> start_proof(const AdminDoor& door, HeadSealer& sealer,
                                       const ProofQuestion& asked) {
     const History& history = door.history();
     const auto first_at = [&](const std::optional<Timestamp>& time) -> std::uint64_t {
-        if (!time) return 0;
-        const auto earlier = history.seq_at(*time - Duration(1), door.tables().applied());
-        return earlier ? *earlier + 1 : 0;
+        return time ? history.seq_from(*time, door.tables().applied()) : 0;
     };
     const std::uint64_t begin = first_at(asked.times.since), end = first_at(asked.times.until);
     // The seal tells what the removed checks had come to.

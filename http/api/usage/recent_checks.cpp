@@ -3,6 +3,7 @@
 #include "http/api/usage/usage_request.hpp"
 #include "http/door/paging.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/rules/typed_row.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/usage/check_search.hpp"
 #include "replication/async/poll_until.hpp"
@@ -34,22 +35,14 @@ std::optional<std::uint64_t> check_cursor_of(const std::optional<CheckPosition>&
 
 std::string_view check_kind_of(const UseRow& row) {
     if (row.count > 0) return "check";
-    const auto is_refunded = [](const MeterUse& use) { return use.units < 0; };
-    const bool is_refund = row.refunded > 0 || std::ranges::any_of(row.meters->uses, is_refunded);
-    return is_refund ? "refund" : "charge";
-}
-
-std::string present_key_name(const Tables& tables, const KeyId& key) {
-    const ReadGuard reading = tables.read();
-    const KeyEntry* const entry = tables.find_key(key);
-    return entry ? std::string(entry->state().settings.name) : std::string();
+    return row_as<RefundRow>(row) ? "refund" : "charge";
 }
 
 void write_found_check(JsonWriter& writer, const FoundCheck& check, const Tables& tables) {
     const UseRow& row = check.row;
     writer.begin_object().field("time", row.last).field("firstAt", row.first);
     writer.field("kind", check_kind_of(row)).field("keyId", to_text(row.key));
-    write_text_or_null(writer.key("keyName"), present_key_name(tables, row.key));
+    write_text_or_null(writer.key("keyName"), present_key(tables, row.key).state.settings.name);
     write_text_or_null(writer.key("outcome"), row.count > 0 ? to_text(row.outcome) : "");
     writer.field("count", row.count).field("cost", row.cost).field("refunded", row.refunded);
     writer.key("meters").begin_object();

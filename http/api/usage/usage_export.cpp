@@ -30,9 +30,8 @@ public:
         // A gap is recorded after its end.
         if (left_.from == 0)
             left_.from = history_.seq_at(since_ - Duration(1), left_.until - 1).value_or(0);
-        for (int count = 0; count < events_per_step && !is_finished(); ++count, ++left_.from) {
-            left_.from = events_.first_in(left_).value_or(left_.until);
-            if (is_finished()) break;
+        for (int count = 0; count < events_per_step && events_.seek(left_.from, left_.until);
+             ++count, ++left_.from) {
             const std::optional<PastEvent> past = history_.event(left_.from);
             if (!past) return false;
             const auto* gap = std::get_if<UsageGap>(&past->event.body);

@@ -1,5 +1,7 @@
 #include "ledger/rules/event.hpp"
 
+#include "ledger/rules/typed_row.hpp"
+
 #include <catch2/catch.hpp>
 
 namespace keyledger {
@@ -67,6 +69,40 @@ TEST_CASE("stated settings say what the settings say") {
     CHECK(said.quota == settings.quota);
     CHECK(said.allowed_ranges == settings.allowed_ranges);
     CHECK(said.name.commitment == Digest{});
+}
+
+TEST_CASE("a row's meaning follows from its members, and says what its date is") {
+    const Timestamp then(Duration(1000)), now(Duration(2000));
+    UseRow row;
+    row.first = row.last = then;
+    CHECK(row_as<NoteRow>(row));
+    row.count = 1;
+    CHECK(row_as<CheckRow>(row));
+    row.used_at = now;
+    CHECK(row_as<LateReportRow>(row).value().reported_at == now);
+    CHECK_FALSE(earlier_time(typed_row(row)));
+    row.count = 0;
+    row.last = now;
+    row.used_at = then;
+    row.debt_refunded = 4;
+    CHECK(row_as<DebtRefundRow>(row).value().rests_since == then);
+    row.billed = {.from_credits = 4, .overage = -4};
+    row.debt_refunded = 0;
+    CHECK(row_as<PaymentRow>(row).value().until == then);
+    row.billed = {.checks = 1};
+    CHECK(row_as<LateBillRow>(row).value().checked_at == then);
+    row.billed = {.units = 3, .refunded_late = 3, .refunded_to = "test"};
+    CHECK(row_as<TradeRow>(row).value().from == "test");
+    row.billed = {.refunded = 2, .refunded_late = 3};
+    CHECK(row_as<RefundRow>(row).value().is_further_part);
+    row.refunded = 9;
+    CHECK(row_as<RefundRow>(row).value().units == 5);
+    CHECK(earlier_time(typed_row(row)) == then);
+    row = {};
+    row.billed = {.units = 7};
+    CHECK(row_as<OpeningBillRow>(row));
+    row.cost = 7;
+    CHECK(row_as<ChargeRow>(row));
 }
 
 }  // namespace keyledger
