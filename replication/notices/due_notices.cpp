@@ -23,6 +23,8 @@ std::vector<NoticeRaised> due_quota(const KeyId& key, const NamedLimit& quota, c
     if (!standing.is_known || ((quota.is_named() || quota.overage > 0) && standing.used == 0))
         return {};
     const std::uint64_t limit = quota.allowance.limit;
+    // The count may be of a later window than `time`, which a new leader takes from old events.
+    if (const auto& length = quota.allowance.window) time = Timestamp(*length * standing.window);
     const auto end = quota_resets_at(quota.allowance, standing.window, time).value_or(Timestamp{});
     std::vector<NoticeRaised> due;
     const auto reach = [&](std::uint64_t level) {

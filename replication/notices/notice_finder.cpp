@@ -45,6 +45,7 @@ bool NoticeFinder::step(Timestamp now) {
     if (!status_ || !follow_webhooks(now)) return false;
     const std::uint64_t first_seq = *next_seq_;
     const std::size_t first_key = next_key_;
+    now_ = now;
     read_events(newest, now);
     if (now >= next_walk_) walk_keys(now);
     look_at_reviews(now);
@@ -204,7 +205,13 @@ void NoticeFinder::offer_reached(const NamedLimit& quota, const KeyUse& use, Tim
     const Refill refill = quota.is_main ? newest_refill(key_, quota.meter) : Refill{};
     // A credit that only lessens a debt starts nothing over.
     const std::uint64_t since = spent_seq > refill.seq ? refill.seq : 0;
-    for (const auto& due : due_quota(key_.id, quota, use, refill.top_up, time)) offer(due, since);
+    // A window that is over may have had another limit than the present one, unless nothing has
+    // changed since the event that is being read.
+    const bool has_newer_terms = std::max(key_.seq, key_.plan.seq) > *next_seq_;
+    for (const auto& due : due_quota(key_.id, quota, use, refill.top_up, time)) {
+        const Timestamp end = due.subject.moment;
+        if (!has_newer_terms || end == Timestamp{} || end > now_) offer(due, since);
+    }
 }
 
 NoticeFinder::Refill NoticeFinder::newest_refill(const KeyState& key, const std::string& meter) {

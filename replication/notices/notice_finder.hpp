@@ -72,6 +72,7 @@ private:
     std::size_t next_key_ = 0;               // of the walk over all keys
     std::size_t next_of_plan_ = 0;           // in the keys of the workspace whose plan has changed
     Timestamp next_walk_{};
+    Timestamp now_{};  // of the current step
     KeyState key_;
     // By key and meter: a cache, so that checks cause no reads of histories.
     std::map<std::pair<KeyId, std::string>, Refill> refills_;

@@ -13,6 +13,35 @@ class Notices(WebhookCase, ZoneCase):
         data = [message.json["data"] for message in self.receiver.wait_for(count)]
         return [tuple(one[field] for field in ("keyId", *fields)) for one in data]
 
+    def test_a_restart_judges_each_count_in_its_own_window(self):
+        self.webhook(types=["api_key.quota_reached"])
+        hourly = {"kind": "quota", "meter": "cost", "limit": 100, "window": "1h"}
+
+        def customer(owner, **terms):
+            path = f"/v1/workspaces/{self.home}/customers/{owner}"
+            self.expect(self.root.put(path, terms), 201)
+            return path, self.key(self.home, owner=owner)
+
+        _, busy = customer("busy", namedLimits={"hourly": hourly})
+        named, named_key = customer("named", namedLimits={"hourly": hourly})
+        plain, plain_key = customer("plain", quota=quota(100, "1h"))
+        self.clock.begin_window(HOUR)
+        for key in (busy, named_key, plain_key):
+            self.spend(key, 5)
+        self.clock.move(HOUR)
+        # These limits never applied to the hour with 5 units.
+        self.expect(self.root.patch(named, {"namedLimits": {"hourly": {"limit": 5}}}))
+        self.expect(self.root.patch(plain, {"quota": {"limit": 5}}))
+        self.spend(busy, 100)
+        self.assertEqual([percent for _, percent in self.notices(2, "percent")], [80, 100])
+        self.restart()
+        # A notice that must come shows that the new leader has read all events before it.
+        last = self.limited(10)
+        self.spend(last, 8)
+        eventually(lambda: (last.id, 80) in self.notices(3, "percent"), 10, "the last notice")
+        raised = self.expect(self.root.get(f"/v1/events?type=NoticeRaised&workspace={self.home}"))
+        self.assertEqual([one["data"]["percent"] for one in raised["items"]], [80, 100, 80])
+
     def test_a_calendar_quota_is_announced_once_in_each_window(self):
         self.webhook(types=["api_key.quota_reached"])
         zone, midnight = self.zones.with_midnight_in(HOUR)
