@@ -62,6 +62,9 @@ constexpr auto denial_rows = std::to_array<DenialRow>({
     {DenialKind::named_quota_short, "named_quota_short", Outcome::quota_exceeded,
      {"This request needs more than is left of a quota of your account: {0}",
       "Esta solicitud necesita más de lo que queda de una cuota de su cuenta: {0}"}},
+    {DenialKind::rate_too_small, "rate_too_small", Outcome::rate_limited,
+     {"This request is larger than a whole rate limit, so waiting won't help: {0}",
+      "Esta solicitud supera por sí sola un límite de frecuencia, así que esperar no sirve: {0}"}},
 });
 // clang-format on
 static_assert(has_row_for_each_value(denial_rows));

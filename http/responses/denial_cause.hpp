@@ -29,6 +29,7 @@ enum class DenialKind : std::uint8_t {
     key_quota_short,
     account_quota_short,
     named_quota_short,
+    rate_too_small,  // the check counts more than fits into a whole window
 };
 
 // nginx fails a request if the headers of its check exceed 4 kB.
@@ -36,7 +37,7 @@ inline constexpr std::size_t denial_subject_bytes_max = 300;
 
 struct DenialCause {
     DenialKind kind;
-    std::string subject{};  // the missing scopes, or the name of the quota
+    std::string subject{};  // the missing scopes, or the name of the limit
 };
 
 // What a 401 with that code means when nothing else is known.

@@ -56,6 +56,18 @@ std::optional<DenialCause> cause_of_scopes(const Check& check) {
     return cause;
 }
 
+// Whichever rate has denied the check, a client that waited would meet this one next.
+std::optional<DenialCause> cause_of_size(const Check& check) {
+    for (const CheckedLimit& limit : check.limits) {
+        if (!limit.rate || !limit.named || limit.units <= limit.rate->limit) continue;
+        return DenialCause{DenialKind::rate_too_small,
+                           limit.named->name + " (" + std::to_string(limit.rate->limit) + " " +
+                               limit.named->meter + "/" + ledger::to_text(limit.rate->window) +
+                               ")"};
+    }
+    return {};
+}
+
 std::optional<DenialCause> cause_of_limit(const Check& check) {
     const Limit exceeded = exceeded_limit(check);
     if (exceeded == Limit::account_rate) return DenialCause{DenialKind::account_rate};
@@ -94,6 +106,8 @@ std::optional<DenialCause> cause_of_denial(const Check& check) {
         case Outcome::insufficient_scope:
             return cause_of_scopes(check);
         case Outcome::rate_limited:
+            if (std::optional<DenialCause> cause = cause_of_size(check)) return cause;
+            [[fallthrough]];
         case Outcome::quota_exceeded:
             return cause_of_limit(check);
         default:

@@ -174,6 +174,28 @@ class Causes(CauseCase):
         self.expect(self.root.patch(self.path, {"errors": HIDING | {"messages": {"429": "Pay"}}}))
         self.assertEqual(self.said(self.limited(9, scopes=["a:read"]).token, cost=10), "Pay")
 
+    def test_a_request_that_can_never_fit_is_not_told_to_retry(self) -> None:
+        burst = {"kind": "rate", "meter": "emails", "limit": 30, "window": "1d"}
+        text = (
+            "This request is larger than a whole rate limit, so waiting won't help: "
+            "burst (30 emails/1d)"
+        )
+        self.clock.begin_window(HOUR)
+        shared = self.customers_key("ada", {"namedLimits": {"burst": burst}})
+        # The customer's `rateLimit` denies this one first, once it is used up.
+        plan = {"namedLimits": {"burst": burst | {"per": "key"}}, "rateLimit": rate(1)}
+        own = self.customers_key("bo", plan)
+        self.assertEqual(self.code(own.token), "valid")
+        for client in (self.anonymous, self.edge_client()):
+            for key in (shared, own):
+                self.assertEqual(self.said(key.token, "mail:send", client, cost=31), text)
+                path = f"/v1/authorize/cost=31/{self.home}/mail:send"
+                denial = client.get(path, headers={"X-Api-Key": key.token})
+                shown = [denial.header(name) for name in ("X-Keyledger-Code", "Retry-After")]
+                self.assertEqual((denial.status, shown), (429, ["rate_limited", None]))
+        self.assertEqual(self.code(shared.token, scopes=["mail:send"], cost=30), "valid")
+        self.assertIn("try again later", self.said(shared.token, "mail:send", cost=30))
+
     def test_the_workspace_chooses_the_language_and_its_own_words_win(self) -> None:
         suspended, spent = self.suspended("ada"), self.customers_key("bo", quota=quota(1))
         self.spend(spent)
