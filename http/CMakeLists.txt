@@ -105,6 +105,7 @@ add_library(http_documents STATIC
     responses/problem.cpp
     responses/refusal_rows.cpp
     responses/transport_fault_rows.cpp
+    responses/warning_rows.cpp
     text/csv.cpp
     text/input_file.cpp
     text/json_build.cpp

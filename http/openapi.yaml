@@ -26,6 +26,8 @@ info:
       repeat the request with the same key.
     - **Revisions.** With `If-Match: "REVISION"`, or `revision` in the body, a change gets 412 if the record has
       changed since you read it.
+    - **Warnings.** A change that may move money unexpectedly has a header `X-Keyledger-Warning: CODE: TEXT` for each
+      warning. After five, the code `more` counts the rest. With `"refuseWarnings": true` in the body, it gets 409.
     - **Clusters.** Any node takes any request. To read your own write on another node, send its `X-Ledger-Seq` as
       `X-Ledger-At-Least`, or send `latest`. A node that may lack a revocation returns 503 `stale`.
       `X-Ledger-Effective: cluster` means that a change holds on every node. With `leased`, the nodes in
@@ -10001,6 +10003,11 @@ components:
       type: [boolean, 'null']
       description: |
         Make the change even if no administrator key would remain. Default: false.
+    RefuseWarnings:
+      type: [boolean, 'null']
+      description: |
+        If the change would get a warning about its effect on bills, don't make it, and respond 409 with the rule
+        `has_warnings`. Default: false.
     Remarks:
       type: object
       properties:
@@ -10008,6 +10015,9 @@ components:
           $ref: '#/components/schemas/Reason'
         force:
           $ref: '#/components/schemas/Force'
+        refuseWarnings:
+          $ref: '#/components/schemas/RefuseWarnings'
+          x-omitempty: true
     RateLimit:
       type: object
       description: |
@@ -10951,9 +10961,9 @@ components:
     WorkspacePatch:
       type: object
       description: |
-        Fields of a workspace; null clears optional ones. Also accepts `reason`, `force`, and `revision`, which
-        works like `If-Match`. `slug`, `seq`, `createdAt` and `changedAt` are accepted if they have their
-        current value.
+        Fields of a workspace; null clears optional ones. Also accepts `reason`, `force`, `refuseWarnings`, and
+        `revision`, which works like `If-Match`. `slug`, `seq`, `createdAt` and `changedAt` are accepted if they have
+        their current value.
       minProperties: 0
       additionalProperties: true
     KeyStatus:
@@ -11169,6 +11179,9 @@ components:
           x-omitempty: true
         force:
           $ref: '#/components/schemas/Force'
+          x-omitempty: true
+        refuseWarnings:
+          $ref: '#/components/schemas/RefuseWarnings'
           x-omitempty: true
         revision:
           type: [integer, 'null']
@@ -11723,6 +11736,9 @@ components:
         force:
           $ref: '#/components/schemas/Force'
           x-omitempty: true
+        refuseWarnings:
+          $ref: '#/components/schemas/RefuseWarnings'
+          x-omitempty: true
         revision:
           type: [integer, 'null']
           description: |
@@ -11889,6 +11905,9 @@ components:
         force:
           $ref: '#/components/schemas/Force'
           x-omitempty: true
+        refuseWarnings:
+          $ref: '#/components/schemas/RefuseWarnings'
+          x-omitempty: true
     PlanPatch:
       type: object
       description: Omitted fields stay as they are, and null clears a field. You can send back what you read.
@@ -11934,6 +11953,9 @@ components:
           x-omitempty: true
         force:
           $ref: '#/components/schemas/Force'
+          x-omitempty: true
+        refuseWarnings:
+          $ref: '#/components/schemas/RefuseWarnings'
           x-omitempty: true
         revision:
           description: |
@@ -13462,7 +13484,7 @@ components:
           description: |
             The units to count on each of the workspace's meters, such as `{"emails": 3}`. An unknown meter gets 400,
             and so do more than 8, including the meters that `scopes` select. With 0 units, the check is denied only
-            while the meter is in debt.
+            while the meter is in debt, and not by a limit of 0. If you charge the real amount afterward, send at least 1.
           $ref: '#/components/schemas/MeterUnits'
           x-omitempty: true
     VerifyBatch:
@@ -18034,7 +18056,27 @@ components:
                  too_many_credits, no_credits, expiry_too_late,
                  exceeds_caller, credential_ended, resource_reserved, is_session, owner_suspended,
                  owner_expired, too_many_new_keys,
-                 quota_not_shared, receipt_expired, check_not_recorded]
+                 quota_not_shared, receipt_expired, check_not_recorded, has_warnings]
+        warnings:
+          type: array
+          description: With the rule `has_warnings`, what the change would do.
+          items:
+            type: object
+            required: [code, arguments, detail]
+            properties:
+              code:
+                type: string
+                description: |
+                  One of `limit_raised`, `exception_kept`, `limit_removed`, `period_differs`, `meter_removed`,
+                  `quota_ignored` and `overage_unreachable`. Later versions may add more.
+              arguments:
+                type: array
+                description: The names and numbers that `detail` mentions, in that order.
+                items:
+                  type: string
+              detail:
+                type: string
+                description: The warning, for people.
         requestId:
           type: string
           description: The response's `X-Request-Id`, by which you find the request in the server's log.

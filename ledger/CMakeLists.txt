@@ -98,6 +98,7 @@ add_library(ledger STATIC
     rules/sign_in.cpp
     decide/authorize.cpp
     policy/named_terms.cpp
+    policy/change_warnings.cpp
     policy/narrower_state.cpp
     policy/reviewed_access.cpp
     policy/reviewed_rules.cpp

@@ -2,6 +2,8 @@
 
 #include "http/calls/page_fetcher.hpp"
 #include "http/client/reply_reader.hpp"
+#include "http/responses/messages.hpp"
+#include "http/wire/message.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/values/format_move.hpp"
 
@@ -55,6 +57,11 @@ HttpAnswer ApiCalls::ask(const HttpCall& call) {
     HttpAnswer answer = send(call);
     if (const auto format = decimal_number(answer.header(format_moved_header)))
         warn(format_moved_text(*format));
+    for (const auto& [name, value] : answer.headers) {
+        if (!equal_ignoring_case(name, warning_header)) continue;
+        const std::string text = value.substr(value.find(' ') + 1);  // without the code
+        if (said_.insert(text).second) warn("warning: " + text);
+    }
     if (const auto since = answer.header("X-Ledger-Requests-Since"); !since.empty())
         requests_since_ = since;
     return answer;

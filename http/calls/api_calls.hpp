@@ -57,6 +57,9 @@ public:
         return explain(answer, names);
     }
 
+    // The server's warning with this text won't be repeated.
+    void note_as_said(std::string warning) { said_.insert(std::move(warning)); }
+
     HttpAnswer ask(const HttpCall& call);
     // Asks again after 429 and 503, and if no answer came. Only for idempotent calls.
     HttpAnswer ask_patiently(const HttpCall& call);

@@ -4,6 +4,8 @@
 #include "http/door/stale_horizon.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/requests/if_match.hpp"
+#include "http/responses/error_rows.hpp"
+#include "http/responses/messages.hpp"
 #include "http/wire/idempotency_key.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -128,6 +130,20 @@ void tell_format_move(Exchange& exchange, const History& history, const Receipt&
         append_header(exchange.response.headers, format_moved_header, std::to_string(needed));
 }
 
+// They are headers, because clients send the record in the body back. nginx allows 4 kB for all
+// headers, of which X-Ledger-Not-Reached may take 2.2.
+void tell_warnings(Exchange& exchange, const ChangeWarnings& warnings) {
+    constexpr std::size_t told_max = 5;
+    for (std::size_t i = 0; i < std::min(warnings.size(), told_max); ++i) {
+        const std::string code(error_row(warnings[i].kind).code);
+        append_header(exchange.response.headers, warning_header,
+                      code + ": " + text_of(Locale::en, warnings[i]));
+    }
+    if (warnings.size() > told_max)
+        append_header(exchange.response.headers, warning_header,
+                      "more: " + more_faults(Locale::en, warnings.size() - told_max, false));
+}
+
 asio::awaitable<Submitted> submit_whole(Sequencer& sequencer, const Tables& tables,
                                         std::unique_ptr<const Submission> asked) {
     if (awaits_first_start(tables)) return submit_once_started(sequencer, tables, std::move(asked));
@@ -140,13 +156,14 @@ bool may_have_parts(const Command& command) {
            std::holds_alternative<AdoptCustomers>(command);
 }
 
-// Returns the receipt of the last part, with the adoptions of all.
+// Returns the receipt of the last part, with the adoptions and warnings of all.
 asio::awaitable<Submitted> submit_in_parts(Sequencer& sequencer, const Tables& tables,
                                            std::unique_ptr<const Submission> asked) {
     Submission rest = *asked;
     auto* const adopt = std::get_if<AdoptCustomers>(&rest.command);
     if (adopt) rest.idempotency.reset();  // it is safe to repeat, and its results aren't stored
     std::vector<AdoptionResult> adoptions;
+    ChangeWarnings warnings;
     for (;;) {
         auto submitting = submit_whole(sequencer, tables, std::make_unique<Submission>(rest));
         Submitted submitted = co_await std::move(submitting);
@@ -156,7 +173,9 @@ asio::awaitable<Submitted> submit_in_parts(Sequencer& sequencer, const Tables& t
         adoptions.insert(adoptions.end(), done.begin(), done.end());
         if (adopt)
             adopt->owners.erase(adopt->owners.begin(), adopt->owners.begin() + std::ssize(done));
+        warnings.insert(warnings.end(), receipt->warnings.begin(), receipt->warnings.end());
         if (receipt->is_partial) continue;
+        receipt->warnings = std::move(warnings);
         done = std::move(adoptions);
         co_return submitted;
     }
@@ -237,6 +256,7 @@ OrProblem<std::unique_ptr<Submission>> AdminDoor::submission(
     std::unique_ptr<Submission> submission = submission_of(exchange, caller, std::move(command));
     submission->reason = reason_of(caller, std::move(remarks.reason));
     submission->force = remarks.force;
+    submission->refuses_warnings = remarks.refuses_warnings;
     submission->if_match = revision;
     TRY(read_if_match(exchange, submission->if_match));
     if (!exchange.idempotency && !header(exchange.request, "Idempotency-Key")) return submission;
@@ -362,6 +382,7 @@ PendingReceipt AdminDoor::commit(Exchange& exchange, OrProblem<std::unique_ptr<S
     Submitted submitted = co_await std::move(submitting);
     if (auto* receipt = std::get_if<Receipt>(&submitted)) {
         tell_format_move(exchange, history_, *receipt, format, tables_.formats()->agreed);
+        tell_warnings(exchange, receipt->warnings);
         if (takes_away && exchange.cluster)
             co_await wait_until_everywhere(exchange, workspace, stale_answers, concerns_all);
         if (widening && exchange.cluster && has_other_checkers(tables_)) {

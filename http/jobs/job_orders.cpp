@@ -108,6 +108,9 @@ Parsed<Job> parse_import_order(const std::string& workspace, std::string_view bo
         read_remarks(members, remarks);
         if (!remarks.reason.empty()) upload.options.reason = remarks.reason;
         upload.options.force = remarks.force;
+        // A job imports in batches, and could only stop halfway.
+        if (remarks.refuses_warnings)
+            members.optional("refuseWarnings").refuse(FieldProblem::unknown_field);
         job = import_job(std::move(upload));
     };
     return read_body<Job>(body, read);

@@ -19,6 +19,7 @@ inline constexpr std::size_t reason_characters_max = 1000;
 struct Remarks {
     std::string reason;  // empty: none
     bool force = false;  // the last administrator may be lost
+    bool refuses_warnings = false;
 };
 
 struct RotateBody {

@@ -216,6 +216,7 @@ std::optional<std::uint64_t> read_revision(Members& members) {
 
 void read_remarks(Members& members, Remarks& remarks) {
     members.ignore({force_member});
+    remarks.refuses_warnings = members.optional("refuseWarnings").boolean();
     read_unforced_remarks(members, remarks);
 }
 

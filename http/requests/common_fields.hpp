@@ -38,9 +38,9 @@ void drop_unused_calendar_parts(JsonValue& merged, const JsonValue& patch, const
 
 // `revision`: the one that the client has read.
 std::optional<std::uint64_t> read_revision(Members& members);
-// `reason` and `force`, which nearly any body may have.
+// `reason`, `force` and `refuseWarnings`, which nearly any body may have.
 void read_remarks(Members& members, Remarks& remarks);
-// The same where `force` is refused as unknown.
+// The same where all but `reason` are refused as unknown.
 void read_unforced_remarks(Members& members, Remarks& remarks);
 
 }}  // namespace keyledger::http

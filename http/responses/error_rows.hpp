@@ -35,6 +35,13 @@ struct RefusalRow {
 };
 const RefusalRow& error_row(Refusal refusal);
 
+struct WarningRow {
+    WarningKind value;
+    std::string_view code;
+    Translated text;
+};
+const WarningRow& error_row(WarningKind kind);
+
 struct TransportFaultRow {
     TransportFault value;
     ApiError error;

@@ -124,6 +124,10 @@ std::string text_of(Locale locale, Refusal refusal, std::span<const std::string>
     return filled_in(text, arguments);
 }
 
+std::string text_of(Locale locale, const ChangeWarning& warning) {
+    return filled_in(error_row(warning.kind).text.in(locale), warning.arguments);
+}
+
 std::string text_of(Locale locale, FieldProblem problem, std::span<const std::string> arguments) {
     return filled_in(error_row(problem).text.in(locale), arguments);
 }

@@ -21,6 +21,7 @@ enum class ApiError : std::uint8_t;  // http/responses/problem.hpp
 // before it too.
 std::string text_of(Locale locale, Refusal refusal, std::span<const std::string> arguments);
 std::string text_of(Locale locale, FieldProblem problem, std::span<const std::string> arguments);
+std::string text_of(Locale locale, const ChangeWarning& warning);
 std::string text_of(Locale locale, TransportFault fault, std::size_t body_bytes_max = 0);
 std::string_view text_of(Locale locale, ApiError error);
 // What a denial says if the workspace has no text of its own, and no DenialCause says more. Every
@@ -28,6 +29,9 @@ std::string_view text_of(Locale locale, ApiError error);
 std::string_view text_of(Locale locale, Outcome outcome);
 // For a caller of keyledger's own API. `alternative` may be empty.
 std::string lacking_scope_text(Locale locale, std::string_view scope, std::string_view alternative);
+
+// The response to a change has this header for each warning, with the value "CODE: English text".
+inline constexpr std::string_view warning_header = "X-Keyledger-Warning";
 
 // A few words.
 std::string_view title_of(Locale locale, ApiError error);

@@ -48,6 +48,13 @@ void write_fault(JsonWriter& writer, Locale locale, const FieldFault& fault) {
     writer.field("detail", text_of(locale, fault.problem, fault.arguments)).end_object();
 }
 
+void write_warning(JsonWriter& writer, Locale locale, const ChangeWarning& warning) {
+    writer.begin_object().field("code", error_row(warning.kind).code);
+    writer.key("arguments").begin_array();
+    for (const std::string& argument : warning.arguments) writer.value(argument);
+    writer.end_array().field("detail", text_of(locale, warning)).end_object();
+}
+
 }  // namespace
 
 int status_of(ApiError error) {
@@ -83,6 +90,12 @@ int append_problem(std::string& out, const ProblemContext& context, const Reject
     JsonWriter writer(out);
     write_head(writer, context, error, text_at(rejection.pointer, detail));
     writer.field("rule", to_text(rejection.refusal));
+    if (!rejection.warnings.empty()) {
+        writer.key("warnings").begin_array();
+        for (const ChangeWarning& warning : rejection.warnings)
+            write_warning(writer, context.locale, warning);
+        writer.end_array();
+    }
     if (!rejection.pointer.empty() || error == ApiError::invalid_request) {
         writer.key("errors").begin_array().begin_object();
         writer.field("pointer", rejection.pointer).field("detail", detail);

@@ -268,6 +268,9 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
       "it: {1}",
       "No se puede eliminar el medidor {0}, porque este plan o cliente tiene un límite o "
       "créditos en él: {1}"}},
+    {Refusal::has_warnings, "has_warnings", ApiError::conflict,
+     {"This change has warnings. To make it anyway, send it without \"refuseWarnings\".",
+      "Este cambio tiene advertencias. Para hacerlo igualmente, envíelo sin \"refuseWarnings\"."}},
     {Refusal::name_reserved, "name_reserved", ApiError::invalid_request,
      {"This name belongs to a built-in meter or limit: {0}",
       "Este nombre pertenece a un medidor o límite predefinido: {0}"}},

@@ -21,6 +21,7 @@
 #include "ledger/decide/decide_workspaces.hpp"
 #include "ledger/inheritance/successors.hpp"
 #include "ledger/policy/admission.hpp"
+#include "ledger/policy/change_warnings.hpp"
 #include "ledger/policy/erased_blocks.hpp"
 #include "ledger/policy/imported_customers.hpp"
 #include "ledger/policy/membership.hpp"
@@ -145,6 +146,13 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
     TRY(authorize_command(given));
     Decision decision = TRY(decide_command(given));
     TRY(authorize_events(given, decision));
+    // After all other refusals, so that only who may make the change learns what it would do.
+    decision.warnings = warnings_of_events(given, decision.events);
+    if (submission.refuses_warnings && !decision.warnings.empty()) {
+        Rejection refusal{Refusal::has_warnings};
+        refusal.warnings = std::move(decision.warnings);
+        return refusal;
+    }
     const auto* import = std::get_if<ImportKeys>(&submission.command);
     if (import && import->is_dry_run) {
         decision.preview = preview_of_import(state, decision.events);

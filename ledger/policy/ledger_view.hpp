@@ -168,6 +168,7 @@ struct Decision {
     ImportPreview preview{};  // of a dry run of ImportKeys
     // Of RefundKey: the refunded units from before the current quota window or billing period.
     std::uint64_t refunded_earlier = 0;
+    ChangeWarnings warnings{};
 };
 
 // The most text that one KeysUsed holds; a flush that is longer becomes several.

@@ -596,6 +596,7 @@ struct Submission {
     std::optional<Idempotency> idempotency;
     std::optional<std::uint64_t> if_match;  // the revision that If-Match names
     bool force = false;
+    bool refuses_warnings = false;  // a change that gets a warning is not made
 };
 
 }}  // namespace keyledger::ledger

@@ -1,6 +1,8 @@
 #pragma once
 // Why a command was refused. A refusal is an answer, not an error: nothing was written.
 
+#include "ledger/rules/change_warning.hpp"
+
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -45,8 +47,8 @@ enum class Refusal : std::uint8_t {
     no_quota,         // credits need one
     meter_without_quota,
     too_many_credits,
-    no_credits,       // none are left to take back
-    expiry_too_late,  // beyond the workspace's maximum key lifetime
+    no_credits,         // none are left to take back
+    expiry_too_late,    // beyond the workspace's maximum key lifetime
     exceeds_caller,     // an admin key would outlast the caller, or be less restricted
     credential_ended,   // since the request was authenticated
     resource_reserved,  // only the server creates sessions and links
@@ -55,7 +57,7 @@ enum class Refusal : std::uint8_t {
     quota_not_shared,   // a customer's new key would add to their quota
     owner_expired,
     too_many_new_keys,
-    disk_low,            // nothing new is created on a disk that is nearly full
+    disk_low,  // nothing new is created on a disk that is nearly full
     is_identity,
     person_exists,
     not_a_workload,
@@ -79,6 +81,7 @@ enum class Refusal : std::uint8_t {
     unknown_plan,  // a key or a portal session names it
     unknown_meter,
     meter_in_use,
+    has_warnings,  // and the request has "refuseWarnings": true
     name_reserved,
     too_many_limits,
     wrong_limit_kind,
@@ -132,6 +135,7 @@ struct Rejection {
     Refusal refusal{};
     std::string pointer;                 // RFC 6901, the field that is to blame; may be empty
     std::vector<std::string> arguments;  // what the text names, in order
+    ChangeWarnings warnings;             // of Refusal::has_warnings
 
     Rejection() = default;  // for boost::system::result, which never shows one made so
     Rejection(Refusal why) : refusal(why) {}

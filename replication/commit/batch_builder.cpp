@@ -335,6 +335,7 @@ Result<Receipt> BatchBuilder::add(const Submission& submission, Readings* readin
     receipt.preview = std::move(decision.preview);
     receipt.adoptions = std::move(decision.adoptions);
     receipt.refunded_earlier = decision.refunded_earlier;
+    receipt.warnings = std::move(decision.warnings);
     receipt.is_partial = decision.is_partial;
     if (decision.is_partial)
         seal(without_idempotency(submission), decision.events, decided_at);

@@ -35,6 +35,7 @@ struct Receipt {
     bool is_partial = false;  // as in Decision
     ImportPreview preview{};
     std::uint64_t refunded_earlier = 0;  // as in Decision
+    ChangeWarnings warnings{};
 };
 
 // Lives on the ledger thread. All outlive it.

@@ -146,6 +146,7 @@ TEST_CASE("each refusal has the status that is published, and a name of its own"
                                                          {Refusal::unknown_plan, 400},
                                                          {Refusal::unknown_meter, 400},
                                                          {Refusal::meter_in_use, 409},
+                                                         {Refusal::has_warnings, 409},
                                                          {Refusal::name_reserved, 400},
                                                          {Refusal::too_many_limits, 400},
                                                          {Refusal::wrong_limit_kind, 400},

@@ -728,7 +728,12 @@ export type Problem = {
     | "is_account" | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits"
     | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
     | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "quota_not_shared"
-    | "receipt_expired" | "check_not_recorded";
+    | "receipt_expired" | "check_not_recorded" | "has_warnings";
+  warnings?: {
+    code: string;
+    arguments: string[];
+    detail: string;
+  }[];
   requestId: string;
   removedBy?: number | null;
   time?: Time;

@@ -257,6 +257,7 @@ type CreateKeyRequest struct {
 	Account        string         `json:"account,omitempty"`
 	Reason         string         `json:"reason,omitempty"`
 	Force          bool           `json:"force,omitempty"`
+	RefuseWarnings bool           `json:"refuseWarnings,omitempty"`
 }
 
 type RotateKeyRequest struct {
@@ -266,8 +267,9 @@ type RotateKeyRequest struct {
 }
 
 type Remarks struct {
-	Reason string `json:"reason,omitempty"`
-	Force  bool   `json:"force,omitempty"`
+	Reason         string `json:"reason,omitempty"`
+	Force          bool   `json:"force,omitempty"`
+	RefuseWarnings bool   `json:"refuseWarnings,omitempty"`
 }
 
 type CreateAccount struct {
@@ -371,15 +373,16 @@ type Plan struct {
 }
 
 type NewPlan struct {
-	Slug         string                 `json:"slug"`
-	Name         string                 `json:"name,omitempty"`
-	RateLimit    *RateLimit             `json:"rateLimit,omitempty"`
-	KeyRateLimit *RateLimit             `json:"keyRateLimit,omitempty"`
-	Quota        *Quota                 `json:"quota,omitempty"`
-	NamedLimits  *map[string]NamedLimit `json:"namedLimits,omitempty"`
-	Scopes       *[]string              `json:"scopes,omitempty"`
-	Reason       string                 `json:"reason,omitempty"`
-	Force        bool                   `json:"force,omitempty"`
+	Slug           string                 `json:"slug"`
+	Name           string                 `json:"name,omitempty"`
+	RateLimit      *RateLimit             `json:"rateLimit,omitempty"`
+	KeyRateLimit   *RateLimit             `json:"keyRateLimit,omitempty"`
+	Quota          *Quota                 `json:"quota,omitempty"`
+	NamedLimits    *map[string]NamedLimit `json:"namedLimits,omitempty"`
+	Scopes         *[]string              `json:"scopes,omitempty"`
+	Reason         string                 `json:"reason,omitempty"`
+	Force          bool                   `json:"force,omitempty"`
+	RefuseWarnings bool                   `json:"refuseWarnings,omitempty"`
 }
 
 type FoundKeysItemsItem struct {
@@ -562,6 +565,12 @@ type PortalSettings struct {
 	Brand      *PortalBrand `json:"brand,omitempty"`
 }
 
+type ProblemWarningsItem struct {
+	Code      string   `json:"code"`
+	Arguments []string `json:"arguments"`
+	Detail    string   `json:"detail"`
+}
+
 type ProblemErrorsItem struct {
 	Pointer   string `json:"pointer"`
 	Parameter string `json:"parameter,omitempty"`
@@ -570,17 +579,18 @@ type ProblemErrorsItem struct {
 }
 
 type Problem struct {
-	Type      string              `json:"type"`
-	Title     string              `json:"title"`
-	Status    int64               `json:"status"`
-	Detail    string              `json:"detail"`
-	Code      string              `json:"code"`
-	Check     string              `json:"check,omitempty"`
-	Rule      string              `json:"rule,omitempty"`
-	RequestID string              `json:"requestId"`
-	RemovedBy int64               `json:"removedBy,omitempty"`
-	Time      *time.Time          `json:"time,omitempty"`
-	Errors    []ProblemErrorsItem `json:"errors,omitempty"`
+	Type      string                `json:"type"`
+	Title     string                `json:"title"`
+	Status    int64                 `json:"status"`
+	Detail    string                `json:"detail"`
+	Code      string                `json:"code"`
+	Check     string                `json:"check,omitempty"`
+	Rule      string                `json:"rule,omitempty"`
+	Warnings  []ProblemWarningsItem `json:"warnings,omitempty"`
+	RequestID string                `json:"requestId"`
+	RemovedBy int64                 `json:"removedBy,omitempty"`
+	Time      *time.Time            `json:"time,omitempty"`
+	Errors    []ProblemErrorsItem   `json:"errors,omitempty"`
 }
 
 type NamedLimitPatch struct {
@@ -640,19 +650,20 @@ type RateLimitPatch struct {
 }
 
 type CustomerPatch struct {
-	Name          string                      `json:"name,omitempty"`
-	Plan          string                      `json:"plan,omitempty"`
-	NextPlan      string                      `json:"nextPlan,omitempty"`
-	BillingAnchor string                      `json:"billingAnchor,omitempty"`
-	Quota         *CustomerQuotaPatch         `json:"quota,omitempty"`
-	RateLimit     *RateLimitPatch             `json:"rateLimit,omitempty"`
-	NamedLimits   map[string]*NamedLimitPatch `json:"namedLimits,omitempty"`
-	OverageCaps   map[string]*int64           `json:"overageCaps,omitempty"`
-	Metadata      map[string]any              `json:"metadata,omitempty"`
-	ExpiresAt     string                      `json:"expiresAt,omitempty"`
-	Reason        string                      `json:"reason,omitempty"`
-	Force         bool                        `json:"force,omitempty"`
-	Revision      int64                       `json:"revision,omitempty"`
+	Name           string                      `json:"name,omitempty"`
+	Plan           string                      `json:"plan,omitempty"`
+	NextPlan       string                      `json:"nextPlan,omitempty"`
+	BillingAnchor  string                      `json:"billingAnchor,omitempty"`
+	Quota          *CustomerQuotaPatch         `json:"quota,omitempty"`
+	RateLimit      *RateLimitPatch             `json:"rateLimit,omitempty"`
+	NamedLimits    map[string]*NamedLimitPatch `json:"namedLimits,omitempty"`
+	OverageCaps    map[string]*int64           `json:"overageCaps,omitempty"`
+	Metadata       map[string]any              `json:"metadata,omitempty"`
+	ExpiresAt      string                      `json:"expiresAt,omitempty"`
+	Reason         string                      `json:"reason,omitempty"`
+	Force          bool                        `json:"force,omitempty"`
+	RefuseWarnings bool                        `json:"refuseWarnings,omitempty"`
+	Revision       int64                       `json:"revision,omitempty"`
 }
 
 type StatementPlan struct {

@@ -248,6 +248,7 @@ ExitCode apply_configuration(Api& api) {
     std::erase_if(changes, [](const ConfigChange& change) { return !change.is_needed(); });
     if (!print_all(changes_text(changes))) return stop(ExitCode::error);
     if (changes.empty()) return ExitCode::success;
+    planner.print_warnings();
     if (line.has("dry-run")) return ExitCode::differs;
 
     planner.check_authority(changes);

@@ -1,5 +1,6 @@
 #include "http/api/plans/plan_body.hpp"
 #include "http/text/wording.hpp"
+#include "ledger/policy/change_warnings.hpp"
 #include "ledger/policy/named_terms.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "projections/export/value_json.hpp"
@@ -70,10 +71,17 @@ void plan_limit_plan(ConfigPlanner& planner, ConfigChange& change) {
     check_named_terms(planner, change, read->terms);
     if (!change.shown) {
         planner.require_workspace(change.workspace, "/workspace");
+        planner.warn(change, warnings_of_plan({}, read->terms, 0));
         return change.compare({}, normalized_plan(*read));
     }
-    change.compare(without_fields(*limit_plan_entry(*change.shown), {"workspace"}),
-                   normalized_plan(*read));
+    const JsonValue shown = without_fields(*limit_plan_entry(*change.shown), {"workspace"});
+    change.compare(shown, normalized_plan(*read));
+    // It fails only for a field of a newer server, which then warns by itself.
+    if (const Parsed<PlanBody> old = parse_plan(to_json(shown))) {
+        const JsonValue* const used_by = change.shown->find("usedBy");
+        const std::uint64_t accounts = used_by ? number_at(*used_by, "accounts").value_or(0) : 0;
+        planner.warn(change, warnings_of_plan(old->terms, read->terms, accounts));
+    }
     const std::string users = plan_users_text(*change.shown);
     if (change.is_needed() && !users.empty()) change.lines.push_back("(" + users + ")");
 }

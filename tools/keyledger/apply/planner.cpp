@@ -104,6 +104,18 @@ void ConfigPlanner::refuse(const Rejection& rejection) {
     refuse(rejection.pointer, text_of(Locale::en, rejection.refusal, rejection.arguments));
 }
 
+void ConfigPlanner::warn(const ConfigChange& change, const ChangeWarnings& warnings) {
+    for (const ChangeWarning& warning : warnings)
+        warnings_.emplace_back(change.title(), text_of(Locale::en, warning));
+}
+
+void ConfigPlanner::print_warnings() {
+    for (const auto& [title, text] : warnings_) {
+        api_.fail("warning: " + title + ": " + text, ExitCode::success);
+        api_.note_as_said(text);
+    }
+}
+
 std::optional<JsonValue> ConfigPlanner::understand(const HttpAnswer& answer, Promised promised) {
     if (answer.status / 100 == 4 && answer.status != 400) {
         refuse("", failure_lines(answer).front(), exit_code_of(answer.status));
@@ -143,7 +155,7 @@ void ConfigPlanner::plan_entry(ConfigChange change) {
     if (change.stated().kind != JsonKind::object)
         return refuse("", "Expected the fields of the " + change.title() + ".");
     // The server's readers accept these, but they belong to a request, not to an object.
-    for (const std::string field : {"reason", "force", "revision"})
+    for (const std::string field : {"reason", "force", "refuseWarnings", "revision"})
         if (change.stated().find(field)) return refuse("/" + field, "This is not a setting.");
     if (change.kind == &workspace_kind) known_workspaces_.insert(change.name);
     change.method = change.shown ? "PATCH" : "POST";

@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -48,6 +49,8 @@ public:
     std::vector<ConfigChange> plan(const ConfigFiles& files);
     // Checks that the caller's key may make the changes, so that it isn't refused halfway.
     void check_authority(const std::vector<ConfigChange>& changes);
+    // Prints what the planned changes do to bills, before the server could say so.
+    void print_warnings();
     ExitCode exit_code() const { return exit_code_; }
 
     // The kinds call the following about the entry that is being planned.
@@ -55,6 +58,7 @@ public:
     void refuse(std::string_view pointer, const std::string& what, ExitCode code = ExitCode::usage);
     void refuse(const std::vector<FieldFault>& faults);
     void refuse(const Rejection& rejection);
+    void warn(const ConfigChange& change, const ChangeWarnings& warnings);
     void require_workspace(const std::string& slug, std::string_view pointer);
     // The workspace as this run leaves it. Nothing if it has mistakes, or can't be read.
     std::optional<WorkspaceDocument> planned_workspace(const std::string& slug);
@@ -72,6 +76,7 @@ private:
     const ConfigEntry* entry_ = nullptr;
     std::vector<ConfigChange> changes_, removals_;
     std::set<std::string> known_workspaces_;
+    std::vector<std::pair<std::string, std::string>> warnings_;  // a change's title, and the text
     ExitCode exit_code_ = ExitCode::success;
 };
 

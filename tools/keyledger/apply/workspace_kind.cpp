@@ -1,5 +1,6 @@
 #include "http/api/workspaces/workspace_body.hpp"
 #include "ledger/decide/decide_workspaces.hpp"
+#include "ledger/policy/change_warnings.hpp"
 #include "projections/export/value_json.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
 #include "tools/keyledger/apply/planner.hpp"
@@ -69,6 +70,7 @@ void plan_workspace_update(ConfigPlanner& planner, ConfigChange& change,
     if (!change.is_needed()) return;
     if (const auto valid = require_valid_workspace(&before, after); !valid)
         return planner.refuse(valid.error());
+    planner.warn(change, warnings_of_workspace(before, after));
     for (const Environment& old : before.environments)
         if (!find_environment(after, old.name) &&
             has_living_keys(planner.api(), after.slug, old.name))

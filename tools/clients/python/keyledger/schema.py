@@ -264,6 +264,7 @@ class CreateKeyRequest(TypedDict):
     account: NotRequired[str | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
+    refuseWarnings: NotRequired[bool | None]
 
 
 class RotateKeyRequest(TypedDict):
@@ -275,6 +276,7 @@ class RotateKeyRequest(TypedDict):
 class Remarks(TypedDict):
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
+    refuseWarnings: NotRequired[bool | None]
 
 
 class CreateAccount(TypedDict):
@@ -391,6 +393,7 @@ class NewPlan(TypedDict):
     scopes: NotRequired[list[str] | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
+    refuseWarnings: NotRequired[bool | None]
 
 
 class FoundKeysItemsItem(TypedDict):
@@ -577,6 +580,12 @@ class PortalSettings(TypedDict):
     brand: NotRequired[PortalBrand | None]
 
 
+class ProblemWarningsItem(TypedDict):
+    code: str
+    arguments: list[str]
+    detail: str
+
+
 class ProblemErrorsItem(TypedDict):
     pointer: str
     parameter: NotRequired[str]
@@ -592,6 +601,7 @@ class Problem(TypedDict):
     code: str
     check: NotRequired[str]
     rule: NotRequired[str]
+    warnings: NotRequired[list[ProblemWarningsItem]]
     requestId: str
     removedBy: NotRequired[int | None]
     time: NotRequired[str]
@@ -675,6 +685,7 @@ class CustomerPatch(TypedDict):
     expiresAt: NotRequired[str | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
+    refuseWarnings: NotRequired[bool | None]
     revision: NotRequired[int | None]
 
 
@@ -854,6 +865,7 @@ class KeyPatch(TypedDict):
     notBefore: NotRequired[str | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
+    refuseWarnings: NotRequired[bool | None]
     revision: NotRequired[int | None]
 
 
@@ -866,6 +878,7 @@ class PlanPatch(TypedDict):
     scopes: NotRequired[list[str] | None]
     reason: NotRequired[str | None]
     force: NotRequired[bool | None]
+    refuseWarnings: NotRequired[bool | None]
     revision: NotRequired[int | None]
 
 

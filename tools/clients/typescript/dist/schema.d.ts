@@ -107,6 +107,7 @@ export type CustomerPatch = {
 	expiresAt?: TimeToSet;
 	reason?: Reason;
 	force?: Force;
+	refuseWarnings?: RefuseWarnings;
 	revision?: number | null;
 };
 export type CustomerQuery = {
@@ -263,6 +264,7 @@ export type KeyPatch = {
 	notBefore?: TimeToSet;
 	reason?: Reason;
 	force?: Force;
+	refuseWarnings?: RefuseWarnings;
 	revision?: number | null;
 };
 export type KeyQuery = {
@@ -405,6 +407,7 @@ export type NewPlan = {
 	scopes?: PlanScopes;
 	reason?: Reason;
 	force?: Force;
+	refuseWarnings?: RefuseWarnings;
 };
 export type NewPortalSession = {
 	owner: string;
@@ -456,6 +459,7 @@ export type PlanPatch = {
 	scopes?: PlanScopes;
 	reason?: Reason;
 	force?: Force;
+	refuseWarnings?: RefuseWarnings;
 	revision?: number | null;
 };
 export type PlanScopes = Scope[] | null;
@@ -497,7 +501,12 @@ export type Problem = {
 	detail: string;
 	code: string;
 	check?: string;
-	rule?: "workspace_not_found" | "key_not_found" | "slug_taken" | "workspace_reserved" | "unknown_environment" | "scope_not_in_catalogue" | "environment_in_use" | "document_too_large" | "digest_taken" | "key_revoked" | "scopes_would_grant_all" | "last_administrator" | "beyond_authority" | "stale_revision" | "idempotency_mismatch" | "too_many_items" | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found" | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old" | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found" | "edge_group_not_found" | "edge_group_name_taken" | "edge_group_has_system" | "too_many_edge_groups" | "review_not_found" | "review_closed" | "review_incomplete" | "review_not_signed" | "review_too_large" | "too_many_reviews" | "not_in_review" | "person_required" | "own_request" | "role_outdated" | "rules_widened" | "too_many_edges" | "edge_not_found" | "edge_not_silent" | "edge_too_old" | "edge_run_ended" | "edge_refused" | "is_identity" | "person_exists" | "not_a_workload" | "not_an_admin_key" | "unknown_issuer" | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked" | "workload_blocked" | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger" | "caller_descends" | "ends_caller" | "not_an_administrator" | "webhook_name_taken" | "plan_not_found" | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "unknown_meter" | "meter_in_use" | "name_reserved" | "too_many_limits" | "wrong_limit_kind" | "limit_incomplete" | "limit_never_applies" | "overage_misplaced" | "cap_too_high" | "plan_for_customers" | "plan_has_keys" | "plan_escaped" | "plan_is_default" | "customer_not_found" | "customer_required" | "customer_exists" | "customer_mismatch" | "customer_differs" | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts" | "account_shared" | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits" | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session" | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "quota_not_shared" | "receipt_expired" | "check_not_recorded";
+	rule?: "workspace_not_found" | "key_not_found" | "slug_taken" | "workspace_reserved" | "unknown_environment" | "scope_not_in_catalogue" | "environment_in_use" | "document_too_large" | "digest_taken" | "key_revoked" | "scopes_would_grant_all" | "last_administrator" | "beyond_authority" | "stale_revision" | "idempotency_mismatch" | "too_many_items" | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found" | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old" | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found" | "edge_group_not_found" | "edge_group_name_taken" | "edge_group_has_system" | "too_many_edge_groups" | "review_not_found" | "review_closed" | "review_incomplete" | "review_not_signed" | "review_too_large" | "too_many_reviews" | "not_in_review" | "person_required" | "own_request" | "role_outdated" | "rules_widened" | "too_many_edges" | "edge_not_found" | "edge_not_silent" | "edge_too_old" | "edge_run_ended" | "edge_refused" | "is_identity" | "person_exists" | "not_a_workload" | "not_an_admin_key" | "unknown_issuer" | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked" | "workload_blocked" | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger" | "caller_descends" | "ends_caller" | "not_an_administrator" | "webhook_name_taken" | "plan_not_found" | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "unknown_meter" | "meter_in_use" | "name_reserved" | "too_many_limits" | "wrong_limit_kind" | "limit_incomplete" | "limit_never_applies" | "overage_misplaced" | "cap_too_high" | "plan_for_customers" | "plan_has_keys" | "plan_escaped" | "plan_is_default" | "customer_not_found" | "customer_required" | "customer_exists" | "customer_mismatch" | "customer_differs" | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts" | "account_shared" | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits" | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session" | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "quota_not_shared" | "receipt_expired" | "check_not_recorded" | "has_warnings";
+	warnings?: {
+		code: string;
+		arguments: string[];
+		detail: string;
+	}[];
 	requestId: string;
 	removedBy?: number | null;
 	time?: Time;
@@ -615,6 +624,7 @@ export type RefusalQuery = {
 	key?: KeyId;
 	since?: TimeParameter;
 };
+export type RefuseWarnings = boolean | null;
 export type RefusingQuota = {
 	used: number;
 	total: number;
@@ -625,6 +635,7 @@ export type RefusingQuota = {
 export type Remarks = {
 	reason?: Reason;
 	force?: Force;
+	refuseWarnings?: RefuseWarnings;
 };
 export type Resource = {
 	kind: Name;

@@ -109,6 +109,7 @@ export type CustomerPatch = {
   expiresAt?: TimeToSet;
   reason?: Reason;
   force?: Force;
+  refuseWarnings?: RefuseWarnings;
   revision?: number | null;
 };
 export type CustomerQuery = {
@@ -270,6 +271,7 @@ export type KeyPatch = {
   notBefore?: TimeToSet;
   reason?: Reason;
   force?: Force;
+  refuseWarnings?: RefuseWarnings;
   revision?: number | null;
 };
 export type KeyQuery = {
@@ -413,6 +415,7 @@ export type NewPlan = {
   scopes?: PlanScopes;
   reason?: Reason;
   force?: Force;
+  refuseWarnings?: RefuseWarnings;
 };
 export type NewPortalSession = {
   owner: string;
@@ -464,6 +467,7 @@ export type PlanPatch = {
   scopes?: PlanScopes;
   reason?: Reason;
   force?: Force;
+  refuseWarnings?: RefuseWarnings;
   revision?: number | null;
 };
 export type PlanScopes = Scope[] | null;
@@ -531,7 +535,12 @@ export type Problem = {
     | "is_account" | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits"
     | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
     | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "quota_not_shared"
-    | "receipt_expired" | "check_not_recorded";
+    | "receipt_expired" | "check_not_recorded" | "has_warnings";
+  warnings?: {
+    code: string;
+    arguments: string[];
+    detail: string;
+  }[];
   requestId: string;
   removedBy?: number | null;
   time?: Time;
@@ -649,6 +658,7 @@ export type RefusalQuery = {
   key?: KeyId;
   since?: TimeParameter;
 };
+export type RefuseWarnings = boolean | null;
 export type RefusingQuota = {
   used: number;
   total: number;
@@ -659,6 +669,7 @@ export type RefusingQuota = {
 export type Remarks = {
   reason?: Reason;
   force?: Force;
+  refuseWarnings?: RefuseWarnings;
 };
 export type Resource = {
   kind: Name;

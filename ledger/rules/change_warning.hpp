@@ -1,0 +1,28 @@
+#pragma once
+// A consequence of a valid change that moves money, and that its author may not expect.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace keyledger { inline namespace ledger {
+
+// Each has a row in http/responses/warning_rows.cpp. The comments name its arguments.
+enum class WarningKind : std::uint8_t {
+    limit_raised,         // the quota, its old limit and its new one
+    exception_kept,       // the limit
+    limit_removed,        // the limit
+    period_differs,       // the quota
+    meter_removed,        // the meter
+    quota_ignored,        // the free environment
+    overage_unreachable,  // the quota with overage, and the one that denies first
+};
+
+struct ChangeWarning {
+    WarningKind kind{};
+    std::vector<std::string> arguments{};
+    friend bool operator==(const ChangeWarning&, const ChangeWarning&) = default;
+};
+using ChangeWarnings = std::vector<ChangeWarning>;
+
+}}  // namespace keyledger::ledger
