@@ -1,7 +1,8 @@
 // Changes that need the admin key, against a server that answers from a list.
 
 import { asProblem, type Problem } from '../../http/console/web/api';
-import { change, confirmation, type Confirmation } from '../../http/console/web/confirmation';
+import { change, confirmation, warned } from '../../http/console/web/confirmation';
+import type { Confirmation } from '../../http/console/web/confirmation';
 import { isEqual, run } from './testing';
 
 type Reply = [status: number, body?: object] | 'lost';
@@ -43,7 +44,35 @@ function question(): Confirmation {
   return confirmation.value;
 }
 
+// Returns the Idempotency-Key and the body of each request, the warnings shown, and the outcome.
+async function askingFirst(saves: boolean, ...replies: [number, object?][]): Promise<unknown[]> {
+  const seen: unknown[] = [];
+  globalThis.fetch = async (_, request) => {
+    seen.push(`${new Headers(request?.headers).get('Idempotency-Key')} ${request?.body}`);
+    const [status, body = {}] = replies.shift() ?? [500];
+    return new Response(JSON.stringify(body), { status });
+  };
+  const stop = warned.listen(() => {
+    seen.push(...(warned.value?.details ?? []));
+    warned.value?.answer(saves);
+  });
+  const options = { method: 'PATCH', body: {}, idempotencyKey: 'once', asksFirst: true } as const;
+  const { status } = await change('keys/key_1', options).catch(asProblem);
+  stop();
+  return [...seen, status];
+}
+
 export default run({
+  'a change with warnings is made only if the user accepts them': async () => {
+    const [first, second] = ['once-if {"refuseWarnings":true}', 'once {}'];
+    const warnings = { rule: 'has_warnings', warnings: [{ detail: 'It pays.' }] };
+    isEqual(await askingFirst(true, [200]), [first, 200]);
+    isEqual(await askingFirst(true, [409, warnings], [200]), [first, 'It pays.', second, 200]);
+    isEqual(await askingFirst(false, [409, warnings]), [first, 'It pays.', 409]);
+    const refusing = (pointer: string): [number, object] => [400, { errors: [{ pointer }] }];
+    isEqual(await askingFirst(true, refusing('/quota')), [first, 400]);
+    isEqual(await askingFirst(false, refusing('/refuseWarnings'), [200]), [first, second, 200]);
+  },
   'what the session may do, or the key may not, asks nothing': async () => {
     isEqual(await (await start(rotate, [200])).outcome, 200);
     const { outcome } = await start(rotate, [403, { rule: 'beyond_authority' }]);

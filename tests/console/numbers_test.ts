@@ -43,12 +43,13 @@ export default run({
   },
   'a form sends the number, and never turns an unreadable one into no limit': () => {
     useLocale('en');
-    const sent = (part: object) => changedLimits({ ...limitsOf({}), window: '', ...part });
+    const blank = limitsOf({});
+    const sent = (part: object) => changedLimits({ ...blank, ...part });
     isEqual(sent({ rate: '1,200' }), { rateLimit: { limit: 1200, window: '1m' } });
     isEqual(sent({ rate: '1,2' }), { rateLimit: { limit: '1,2', window: '1m' } });
     for (const [overdraft, units] of [['5,000', 5000], ['2 %', 1000], ['1,5%', '1,5%']]) {
-      const quota = { limit: 50_000, window: null, overdraft: units, lease: null };
-      isEqual(sent({ quota: '50,000', overdraft }), { quota });
+      const quota = { limit: 50_000, window: 'month', overdraft: units, lease: null };
+      isEqual(sent({ rows: [{ ...blank.rows[0], limit: '50,000', overdraft }] }), { quota });
     }
   },
 });

@@ -28,7 +28,8 @@ class Billing(PortalJobCase):
         self.send("POST", "/customers/ada:suspend")
         page = self.signed_in("#/statements?workspace=hostreach&period=current")
         page.get_by_label("Search by customer or plan").fill("trial")
-        for said in ("1 statement, 105 units to bill.", "trial → team", "Customer suspended"):
+        usage = "135 used · 100 included · 30 from credits · 5 overage"
+        for said in ("1 statement, 5 units to bill.", usage, "trial → team", "Customer suspended"):
             expect(page.get_by_text(said)).to_be_visible()
         clicking("–")(page)
         plans = page.get_by_role("table", name="Plans", exact=True)
@@ -76,8 +77,9 @@ class Billing(PortalJobCase):
         page = job.page
         page.route("**/statements?*", lambda to: to.fulfill(json={"items": items, "count": 3}))
         page.goto(f"{self.url}#/statements?workspace=hostreach")
-        expect(page.get_by_text("3 statements, 26 units to bill.")).to_be_visible()
-        unsplit = "includes any units paid from credits"
+        total = "3 statements, -4 units to bill. Overage unknown: 2."
+        expect(page.get_by_text(total)).to_be_visible()
+        unsplit = "doesn’t record how units were paid"
         for place, said in enumerate((unsplit, unsplit, "Adjustments: live")):
             page.get_by_role("button", name="–").nth(place).click()
             expect(page.locator(".opened")).to_contain_text(said)

@@ -291,14 +291,14 @@ class FromTrustedAddress(ConnectCase):
         key, token = self.key(name="Widget" * 20, quota={"limit": 1}, **limits)
         page = self.signed_in("#/connect?workspace=hostreach")
 
-        def check(label, value, verdict):
-            page.get_by_role("textbox", name=label).fill(value)
+        def check(label, value, verdict, role="textbox"):
+            page.get_by_role(role, name=label).fill(value)
             page.keyboard.press("Enter")
             expect(page.get_by_role("status").filter(has_text=verdict)).to_be_visible()
 
         check("Token", "nonsense", "No key that you may see")
         check("Token", f"Bearer {token}", "passes now")
-        check("Scopes asked for", "leads:write", "missing scope")
+        check("Scopes asked for", "leads:write", "missing scope", "combobox")
         check("Origin", "https://example.com", "origin not allowed")
         self.screenshot(page, "connect-token")
         self.assert_accessible(page)

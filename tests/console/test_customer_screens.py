@@ -321,7 +321,7 @@ class Billing(CustomerCase):
         token = self.key(owner=owner)[1]
         self.assertEqual(self.check(token, cost=30), "valid")
 
-        self.submit(page, "Edit", {"Quota": "20000", "Expiry date": f"{RESET:%F}"})
+        self.submit(page, "Edit", {"How many": "20000", "Expiry date": f"{RESET:%F}"})
         self.assertEqual(self.root.get(path).json["quota"], {"limit": 20_000})
         self.submit(page, "Add credits", {"Credits": "500"})
         self.submit(page, "Take back credits", {"Credits": "300"})
@@ -359,7 +359,7 @@ class Billing(CustomerCase):
 
         job.open("Customers")
         job.click("link", "Statements")
-        expect(page.get_by_text("1 statement, 20 units to bill.")).to_be_visible()
+        expect(page.get_by_text("1 statement, no overage to bill.")).to_be_visible()
         (row,) = csv.DictReader(io.StringIO(job.download("button", "Export CSV")))
         self.assertEqual((row["owner"], row["cost"]), (f"'{owner}", "20"))
         (served,) = self.root.get(f"{HOME}/statements").json["items"]
@@ -374,7 +374,11 @@ class Billing(CustomerCase):
         path = f"{HOME}/customers/pattern/statements"
         (one,) = eventually(lambda: self.root.get(path).json.get("items"))
         many = budget(1000, 100_000)
-        items = [one | {"id": str(n), "owner": f"cus_{n}_", "cost": n} for n in range(many)]
+        line = {"plan": None, "adjustment": False, "fromPlan": 0, "fromCredits": 0}
+        items = [
+            one | {"id": str(n), "owner": f"cus_{n}_", "lines": [line | {"cost": n, "overage": n}]}
+            for n in range(many)
+        ]
         whole = json.dumps({"items": items, "count": many})
         answers = [whole[:5000], whole]
         job = self.job()
@@ -470,10 +474,12 @@ class Lists(CustomerCase):
         dialog, facts = page.get_by_role("dialog"), page.get_by_role("complementary")
         page.get_by_role("button", name="New plan").click()
         dialog.get_by_label("Name").fill("Básico 2")
-        dialog.get_by_label("Quota", exact=True).fill("500")
+        dialog.get_by_label("How many").fill("500")
         expect(dialog.get_by_label("Period")).to_have_value("month")
+        dialog.get_by_text("Advanced", exact=True).click()
         dialog.get_by_label("Starts on").select_option(label="day 17")
         expect(dialog.get_by_label("Overdraft")).to_have_value("1%")
+        dialog.get_by_text("Advanced: rate limits and scopes").click()
         dialog.get_by_label("for each key").fill("60")
         self.screenshot(page, "plan-new")
         dialog.get_by_role("button", name="Create plan").click()
@@ -500,6 +506,7 @@ class Lists(CustomerCase):
         page.goto(f"{self.url}#/plans")
         row.get_by_role("button", name="Edit").click()
         expect(dialog).to_contain_text("Changes apply at once to 1 key.")
+        dialog.get_by_text("Advanced", exact=True).click()
         dialog.get_by_label("Overdraft").fill("")
         dialog.get_by_label("Period").select_option(label="in total")
         self.post(f"/v1/keys/{key['id']}:revoke")

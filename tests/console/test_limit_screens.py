@@ -10,8 +10,9 @@ SHOP = "https://shop.example.com"
 
 
 def set_madrid_quota(form, limit):
-    form.get_by_label("Quota", exact=True).fill(limit)
+    form.get_by_label("How many", exact=True).fill(limit)
     form.get_by_label("Period").select_option(label="per calendar month")
+    form.get_by_text("Advanced", exact=True).click()
     form.get_by_label("Time zone").fill("Europe/Madrid")
 
 
@@ -96,7 +97,7 @@ class Limits(BrowserCase):
         page = self.signed_in(f"#/keys/{key['id']}")
         page.get_by_role("button", name="Edit", exact=True).click()
         dialog = page.get_by_role("dialog")
-        dialog.get_by_label("Quota", exact=True).fill("250")
+        dialog.get_by_label("How many").fill("250")
         dialog.get_by_role("button", name="Save changes").click()
         expect(dialog).to_have_count(0)
         quota = self.root.get(f"/v1/keys/{key['id']}").json["quota"]

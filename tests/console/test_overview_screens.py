@@ -54,7 +54,7 @@ class WithSampleData(JobCase):
         change = float(re.search(r"(\S+)%", figure.inner_text())[1])
         self.assertAlmostEqual(change, 100 * (finished / before - 1), delta=0.5)
         self.assert_presentable(page, "overview")
-        job.click("link", "3 customers are at 80% of quota or more")
+        job.click("link", "3 customers are in overage or at 80% of quota")
         expect(page.get_by_role("rowheader")).to_contain_text(["Globex", "Initech", "Seaview"])
         job.done(clicks=1)
 

@@ -6,7 +6,10 @@ import { Shared } from './store';
 export type FieldProblem = NonNullable<schema.Problem['errors']>[number];
 
 // A proxy's response, or a failed connection, has none of the fields. The page adds its own rules.
-type ProblemDocument = Partial<Omit<schema.Problem, 'rule'>> & { rule?: string };
+type ProblemDocument = Partial<Omit<schema.Problem, 'rule'>> & {
+  rule?: string;
+  warnings?: { detail: string }[];
+};
 
 // What went wrong with a request. `unknown`: nobody knows whether a change was saved; the same
 // request, sent again, does nothing twice.
@@ -14,6 +17,7 @@ export class Problem extends Error {
   readonly code: string;
   readonly rule: string;
   readonly fields: FieldProblem[];
+  readonly warnings: string[];
 
   constructor(
     readonly status: number,
@@ -24,6 +28,7 @@ export class Problem extends Error {
     this.code = document.code ?? '';
     this.rule = document.rule ?? '';
     this.fields = document.errors ?? [];
+    this.warnings = document.warnings?.map(({ detail }) => detail) ?? [];
   }
 
   get unknown(): boolean {
@@ -42,6 +47,8 @@ export interface Call {
   revision?: number;
   // A PUT fails with 412 instead of changing what exists.
   onlyCreates?: boolean;
+  // If the change would move money, the user is asked before it is made.
+  asksFirst?: boolean;
   idempotencyKey?: string;
   signal?: AbortSignal;
   // Counts as a read, though it has a body.

@@ -1,5 +1,10 @@
+// The two questions that can come between a form and its change.
+//
 // A session hands out nothing that outlasts it, so such a change is sent with an admin key instead.
 // The key is asked for each time, and kept nowhere. parts/confirm.tsx is the dialog.
+//
+// A change with `asksFirst` is sent on the condition that the server has no warning about it. If it
+// has, parts/warnings.tsx shows them, and the user can send the change without the condition.
 
 import { asProblem, call, Problem, type Answer, type Call } from './api';
 import { Shared } from './store';
@@ -16,7 +21,33 @@ export const confirmation = new Shared<Confirmation | null>(null);
 // Without a token that fits in a header, the server would go by the session's cookie.
 const tokenForm = /^[!-~]+$/;
 
+export interface Warned {
+  details: string[];
+  answer: (saves: boolean) => void;
+}
+
+export const warned = new Shared<Warned | null>(null);
+
 export async function change<Body>(path: string, options: Call = {}): Promise<Answer<Body>> {
+  if (!options.asksFirst) return authorized(path, options);
+  const body = { ...(options.body as object), refuseWarnings: true };
+  // A retry begins here again, and the server refuses one Idempotency-Key for two bodies.
+  const idempotencyKey = options.idempotencyKey && `${options.idempotencyKey}-if`;
+  try {
+    return await authorized<Body>(path, { ...options, body, idempotencyKey });
+  } catch (error) {
+    const { rule, fields, warnings: details } = asProblem(error);
+    const isOlderLeader = fields.some(({ pointer }) => pointer === '/refuseWarnings');
+    if (rule === 'has_warnings') {
+      const saves = await new Promise((answer) => warned.set({ details, answer }));
+      warned.set(null);
+      if (!saves) throw error;
+    } else if (!isOlderLeader) throw error;
+    return authorized(path, options);
+  }
+}
+
+async function authorized<Body>(path: string, options: Call): Promise<Answer<Body>> {
   // The server wouldn't refuse these: it would let the new key end with the session.
   if (['workspaces/system/keys', 'people', 'workloads'].includes(path)) {
     return confirmed(path, options);

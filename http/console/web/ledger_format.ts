@@ -7,6 +7,8 @@ import { session } from './session';
 export const portalFormat = 3;
 export const checkScopeFormat = 5;
 export const freeFormat = 6;
+export const metersFormat = 6;
+export const overageFormat = 7;
 
 // The session is read again because the format may have moved since the sign-in. An older node
 // doesn't report it, and then counts as lacking it.

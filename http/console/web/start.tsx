@@ -11,7 +11,7 @@ import './cards.css';
 import './record.css';
 import './people.css';
 import { cutOff, quarantine } from './api';
-import { confirmation } from './confirmation';
+import { confirmation, warned } from './confirmation';
 import { Bar } from './shell/bar';
 import { Boundary } from './parts/boundary';
 import { Confirm } from './parts/confirm';
@@ -22,6 +22,7 @@ import { linkTo, SectionTabs } from './shell/navigation';
 import { Notice } from './parts/notice';
 import { showsSecret } from './parts/once';
 import { Title } from './parts/title';
+import { Warnings } from './parts/warnings';
 import { address, pastMoment, replace, route, useRoute } from './routes';
 import { home, mayOpen, screenNamed } from './screens';
 import { Downloading, useComponent } from './screens/loading';
@@ -95,6 +96,7 @@ function Console(): ReactElement | null {
   const who = useShared(session);
   const isOver = useShared(ended);
   const asked = useShared(confirmation);
+  const warnings = useShared(warned);
   // Rotating one's own admin key ends the session, and signing in again takes the new token.
   const isSecretShown = useShared(showsSecret);
   if (who === undefined) {
@@ -117,6 +119,7 @@ function Console(): ReactElement | null {
       {!isOver && <Idle />}
       <Screen />
       <Notice close={text.actionsClose} />
+      {warnings && <Warnings {...warnings} />}
       {asked && <Confirm {...asked} />}
       {isOver && !isSecretShown && <SignInAgain />}
     </>

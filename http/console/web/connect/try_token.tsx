@@ -5,18 +5,20 @@ import { asProblem, query, type Problem } from '../api';
 import { Card } from '../parts/cards';
 import { exampleOrigin } from '../parts/curl';
 import { TextField } from '../parts/fields';
+import { Picks } from '../parts/picks';
 import { Trouble } from '../parts/trouble';
 import { Status } from '../parts/words';
-import { metersOf } from '../plans/named_limits';
+import { metersOf } from '../plans/known_plans';
 import { address } from '../routes';
 import { Verdict } from '../screens/explanation';
 import { words } from '../screens/limit_form';
+import { ScopeNames } from '../screens/scope_choice';
 import { ended, may } from '../session';
 import { text } from '../text';
 import { fill } from '../text/formats';
 import { findToken, type Found } from '../token_search';
 
-const blank = { token: '', scopes: '', meters: '', origin: '', ip: '' };
+const blank = { token: '', scopes: '', meters: [] as string[], origin: '', ip: '' };
 
 interface Properties {
   slug: string;
@@ -66,7 +68,7 @@ export function TryToken({ slug, environment }: Properties): ReactElement {
     environment,
     secret: found?.secretVersion,
     scopes: words(form.scopes).join(),
-    meters: words(form.meters).join(),
+    meters: form.meters.join(),
     origin: origin && (form.origin.trim() || origin),
     ip: ip && (form.ip.trim() || ip),
   });
@@ -83,9 +85,17 @@ export function TryToken({ slug, environment }: Properties): ReactElement {
           maxLength={4096}
           required
         />
-        {explains && <TextField {...field} name="scopes" label={text.whyScopes} optional />}
-        {explains && metersOf(slug).length > 0 && (
-          <TextField {...field} name="meters" label={text.metersTitle} optional />
+        {explains && (
+          <TextField {...field} name="scopes" label={text.whyScopes} list="scope-names" optional />
+        )}
+        <ScopeNames workspace={slug} />
+        {explains && (
+          <Picks
+            legend={text.metersTitle}
+            names={metersOf(slug)}
+            chosen={form.meters}
+            onChoose={(meters) => change({ meters })}
+          />
         )}
         {explains && origin && (
           <TextField {...field} name="origin" label={text.whyOrigin} placeholder={origin} />

@@ -4,10 +4,9 @@ import type { ReactElement } from 'react';
 import { query } from '../api';
 import { Icon, Opener } from '../parts/icons';
 import { Trouble } from '../parts/trouble';
-import { isSpent } from '../portal/named_meters';
 import { useReading, type Reading } from '../reading';
 import type { RefusalCause, RefusalCauses } from '../schema';
-import { namedQuotasOf, quotaOf, shareOf } from '../screens/quota';
+import { hasRoom, namedQuotasOf, quotaOf, shareOf } from '../screens/quota';
 import { may } from '../session';
 import { text } from '../text';
 import { relative } from '../text/formats';
@@ -33,13 +32,13 @@ function blocksOf(account: Key): RefusalCause[] {
   if (expiresAt && account.status === 'expired') {
     blocks.push({ ...block, code: 'expired', effectiveAt: expiresAt });
   }
-  if (quota && share && quota.remaining <= 0) {
+  if (quota && share && !hasRoom(quota)) {
     blocks.push({ ...block, code: 'quota_exceeded', quota: { ...quota, ...share } });
   }
   for (const [exceeded, one] of namedQuotasOf(account)) {
     const { limit, window, used = 0, remaining = 0, resetsAt = null } = one;
     const named = { limit, window, used, remaining, resetsAt, total: used + remaining };
-    if (isSpent(one)) blocks.push({ ...block, code: 'quota_exceeded', exceeded, quota: named });
+    if (!hasRoom(one)) blocks.push({ ...block, code: 'quota_exceeded', exceeded, quota: named });
   }
   return blocks;
 }

@@ -1,4 +1,4 @@
-// Moves a customer to another plan, now or at the end of their billing period.
+// Moves a customer to another plan, now or at the end of their billing period, and ends a trial.
 
 import type { ReactElement } from 'react';
 import { useForm } from '../form';
@@ -31,7 +31,9 @@ export function ChangePlan({ item, onClose }: Properties): ReactElement {
   const limited = keys.items.filter((key) => !key.revokedAt && (key.plan || key.quota));
   const { form, field, writing } = useForm({
     plan: item.plan ?? '',
-    billingAnchor: item.billingAnchor ?? '',
+    // Until somebody sets these two, they follow the choice of the plan.
+    endsTrial: null as boolean | null,
+    billingAnchor: null as string | null,
     dropsOwn: !item.namedLimits,
     // A customer without a plan or quota has had theirs on the keys. Else these are deliberate.
     dropsKeys: !item.plan && !quotaOf(item),
@@ -43,6 +45,12 @@ export function ChangePlan({ item, onClose }: Properties): ReactElement {
   const name = customerName(item);
   const canWait = !!item.customerSince && !!item.owner;
   const waits = form.when === 'later';
+  const expiry = item.customerSince ? item.expiresAt : null;
+  const isMoved = !!plan && plan.slug !== item.plan;
+  const endsTrial = !!expiry && !!plan && !waits && (form.endsTrial ?? isMoved);
+  const usualAnchor = item.billingAnchor ?? '';
+  const billingAnchor = form.billingAnchor ?? (endsTrial ? todayUnder(plan) : usualAnchor);
+  const chosen = { ...field, form: { ...form, endsTrial, billingAnchor } };
   const quota = item.quota || item.quotaOverride ? quotaOf(item) : null;
   const { rateLimit, namedLimits } = item;
   const plain = quota || rateLimit ? [planLimits({ quota, rateLimit })] : [];
@@ -54,10 +62,12 @@ export function ChangePlan({ item, onClose }: Properties): ReactElement {
       ...(plan && form.dropsOwn && namedLimits && { namedLimits: null }),
       ...(canWait && { nextPlan: null }),
       plan: form.plan || null,
-      billingAnchor: form.billingAnchor || null,
+      ...(endsTrial && { expiresAt: null }),
+      billingAnchor: billingAnchor || null,
     };
     const body = { ...(waits ? { nextPlan: form.plan } : atOnce), reason };
-    if (!(await writing.write(settingsPath(item), { method: 'PATCH', body }))) return;
+    const options = { method: 'PATCH', body, asksFirst: true } as const;
+    if (!(await writing.write(settingsPath(item), options))) return;
     const freed = plan && form.dropsKeys && !waits ? limited : [];
     if (!(await each.patch(freed, { plan: null, quota: null, reason }))) return;
     announce(plan && !waits ? text.planMoved(name, plan.name) : text.keySaved(name));
@@ -75,7 +85,7 @@ export function ChangePlan({ item, onClose }: Properties): ReactElement {
       {plans.body && (
         <PlanCards
           plans={plans.body.items}
-          billingDate={waits ? item.billingAnchor ?? '' : form.billingAnchor}
+          billingDate={waits ? usualAnchor : billingAnchor}
           value={form.plan}
           onChange={(slug) => field.change({ plan: slug })}
         />
@@ -83,22 +93,40 @@ export function ChangePlan({ item, onClose }: Properties): ReactElement {
       {canWait && plans.body && (
         <Start item={item} value={form.when} onChange={(when) => field.change({ when })} />
       )}
+      {expiry && plan && !waits && (
+        <div>
+          <Tick<typeof form> {...chosen} name="endsTrial" label={text.trialEnd} />
+          {endsTrial && <p className="muted small">{text.trialEndHelp}</p>}
+        </div>
+      )}
+      {expiry && !endsTrial && <p className="banner warn">{text.trialStays(exact(expiry))}</p>}
       {waits && own && <p className="banner warn">{text.planOwnStays(own)}</p>}
       {!waits && plan && (
         <>
-          {(form.dropsOwn || !quota) && <TooSmall {...{ item, plan }} />}
+          {(form.dropsOwn || !quota) && billingAnchor === usualAnchor && (
+            <TooSmall {...{ item, plan }} />
+          )}
           {own && <Tick {...field} name="dropsOwn" label={text.planOwn(own)} />}
           {limited.length > 0 && (
             <Tick {...field} name="dropsKeys" label={text.planOfKeys(limited.length)} />
           )}
           {keys.isWhole === false && <p className="muted">{text.customerNewestKeys(mostKeys)}</p>}
-          <BillingDay {...field} plan={plan} isCustomer={!!item.customerSince} />
+          <BillingDay {...chosen} plan={plan} isCustomer={!!item.customerSince} />
         </>
       )}
       {/* The plans take the focus when they arrive, which would interrupt typing. */}
       {plans.body && <Reason {...field} />}
     </Ask>
   );
+}
+
+// Periods begin at midnight in the quota's time zone. Sweden writes dates as the API does.
+function todayUnder({ quota }: Plan): string {
+  try {
+    return new Date().toLocaleDateString('sv', { timeZone: quota?.timeZone ?? 'UTC' });
+  } catch {
+    return new Date().toISOString().slice(0, 10);
+  }
 }
 
 function Start(of: { item: Key; value: string; onChange: (when: string) => void }): ReactElement {
@@ -117,7 +145,8 @@ function Start(of: { item: Key; value: string; onChange: (when: string) => void 
 
 function TooSmall({ item, plan }: { item: Key; plan: Plan }): ReactElement | null {
   const used = shareOf(item)?.used ?? 0;
-  if (!plan.quota || used < plan.quota.limit || (quotaOf(item)?.credits ?? 0) > 0) return null;
+  if (!plan.quota || plan.quota.overage || used < plan.quota.limit) return null;
+  if ((quotaOf(item)?.credits ?? 0) > 0) return null;
   if (plan.slug === item.plan && !item.quota && !item.quotaOverride) return null;
   // Under another window, only a part of that use may count.
   if (plan.quota.window !== quotaOf(item)?.window) return null;

@@ -6,10 +6,12 @@ import { dayOf, lastMomentOf } from '../days';
 import { useForm, type Field } from '../form';
 import { Ask, Reason } from '../parts/ask';
 import { NumberField, TextField } from '../parts/fields';
+import { Fold } from '../parts/fold';
 import { FormatNote } from '../parts/format_note';
 import { usePlanOf } from '../plans/known_plans';
-import { changedNamedLimits, NamedLimitFields, rowsOf } from '../plans/named_limits';
-import type { Customer } from '../schema';
+import { LimitEditors } from '../plans/limit_editor';
+import { isRate, rowsUnder } from '../plans/limit_rows';
+import type { Customer, Plan } from '../schema';
 import { LimitFields } from '../screens/limit_fields';
 import { changedLimits, customerLimitsOf } from '../screens/limit_form';
 import { changesOf } from '../screens/metadata_patch';
@@ -25,10 +27,10 @@ function formOf(of: Partial<Key>) {
   const names = { owner: of.owner ?? '', name: of.name ?? '' };
   const inForce = of.limits?.namedLimits;
   const caps: Record<string, string> = {};
+  if (of.limits?.quota?.overage) caps.cost = '';
   for (const { meter, overage } of Object.values(inForce ?? {})) if (overage) caps[meter] = '';
   for (const [meter, cap] of Object.entries(of.overageCaps ?? {})) caps[meter] = String(cap);
-  const named = rowsOf(of.namedLimits, inForce);
-  return { ...customerLimitsOf(of), ...names, named, caps, expires, reason: '' };
+  return { ...customerLimitsOf(of), ...names, caps, expires, reason: '' };
 }
 type Form = ReturnType<typeof formOf>;
 
@@ -37,9 +39,13 @@ const capsIn = ({ caps }: Form): object =>
     Object.entries(caps).map(([meter, cap]) => [meter, cap ? numberOrText(cap) : null]),
   );
 
-function bodyOf(form: Form, old: Form): Record<string, unknown> {
-  const body = changedLimits(form, old);
-  body.namedLimits = changedNamedLimits(form.named, old.named);
+const under = (plan: Plan | undefined, form: Form): Form => ({
+  ...form,
+  rows: rowsUnder(plan, form.rows),
+});
+
+function bodyOf(form: Form, old: Form, plan?: Plan): Record<string, unknown> {
+  const body = changedLimits(under(plan, form), under(plan, old));
   body.overageCaps = changesOf(capsIn(old), capsIn(form));
   if (form.name !== old.name) body.name = form.name.trim() || null;
   if (form.expires !== old.expires) {
@@ -48,11 +54,16 @@ function bodyOf(form: Form, old: Form): Record<string, unknown> {
   return { ...body, reason: form.reason.trim() || undefined };
 }
 
-function Terms({ workspace, ...field }: Field<Form> & { workspace: string }): ReactElement {
+type TermsProperties = Field<Form> & { workspace: string; plan?: Plan };
+
+function Terms({ workspace, plan, ...entered }: TermsProperties): ReactElement {
+  const field = { ...entered, form: under(plan, entered.form) };
+  const { caps, rows } = field.form;
+  const isWrong = field.problem?.fields.some(({ pointer }) => /^\/(named|overage)/.test(pointer));
+  const hasOwn = rows.some((one) => isRate(one) && one.limit) || Object.values(caps).some(Boolean);
   return (
     <>
       <TextField {...field} name="name" label={text.keysName} optional />
-      <LimitFields {...field} workspace={workspace} kind="customer" />
       <TextField
         {...field}
         name="expires"
@@ -62,6 +73,20 @@ function Terms({ workspace, ...field }: Field<Form> & { workspace: string }): Re
         help={text.customerExpiryHelp}
         optional
       />
+      <LimitFields {...field} workspace={workspace} kind="customer" />
+      <Fold title={text.customerAdvanced} opens={isWrong || hasOwn}>
+        <div className="fields">
+          <LimitEditors {...field} workspace={workspace} holder="customer" kind="rate" />
+          {Object.keys(caps).map((meter) => (
+            <NumberField
+              {...{ key: meter, name: meter, form: caps }}
+              change={(part) => field.change({ caps: { ...caps, [meter]: part[meter] ?? '' } })}
+              label={`${text.meterCap}: ${meter}`}
+              help={text.meterCapHelp}
+            />
+          ))}
+        </div>
+      </Fold>
     </>
   );
 }
@@ -76,10 +101,11 @@ interface Properties {
 export function NewCustomer({ workspace, owner, onCreated, onClose }: Properties): ReactElement {
   const { slug, defaultPlan } = workspace;
   const { form, field, writing } = useForm(formOf({ owner, plan: defaultPlan ?? undefined }));
+  const plan = usePlanOf(slug, form.plan);
   const send = async (): Promise<void> => {
     // An omitted plan would be the default one.
-    const body = { ...(defaultPlan ? { plan: null } : {}), ...bodyOf(form, formOf({})) };
-    const options = { method: 'PUT', body, onlyCreates: true } as const;
+    const body = { ...(defaultPlan ? { plan: null } : {}), ...bodyOf(form, formOf({}), plan) };
+    const options = { method: 'PUT', body, onlyCreates: true, asksFirst: true } as const;
     const answer = await writing.write<Customer>(customerPath(slug, form.owner.trim()), options);
     if (answer) onCreated(answer.body.id);
   };
@@ -104,7 +130,7 @@ export function NewCustomer({ workspace, owner, onCreated, onClose }: Properties
           pattern=".*\S.*"
           invalid={hasOwnToken(form.owner) ? text.customerIdIsToken : ''}
         />
-        <Terms {...field} workspace={slug} />
+        <Terms {...field} workspace={slug} plan={plan} />
       </div>
       <Reason {...field} />
     </Ask>
@@ -119,9 +145,10 @@ export function EditCustomer(of: { item: Key; onClose: () => void }): ReactEleme
   const plan = usePlanOf(item.workspace, form.plan);
   const name = customerName(item);
   const send = async (): Promise<void> => {
-    const body = bodyOf(form, formOf(item));
+    const body = bodyOf(form, formOf(item), plan);
     const method = closedAt ? 'PUT' : 'PATCH';
-    if (!(await writing.write(settingsPath(item), { method, body, revision }))) return;
+    const options = { method, body, revision, asksFirst: true } as const;
+    if (!(await writing.write(settingsPath(item), options))) return;
     announce(text.keySaved(name));
     onClose();
   };
@@ -135,16 +162,8 @@ export function EditCustomer(of: { item: Key; onClose: () => void }): ReactEleme
     >
       {closedAt && <p>{text.customerReopenHelp}</p>}
       <div className="fields">
-        <Terms {...field} workspace={item.workspace} />
-        {Object.keys(form.caps).map((meter) => (
-          <NumberField
-            {...{ key: meter, name: meter, form: form.caps }}
-            change={(part) => field.change({ caps: { ...form.caps, [meter]: part[meter] ?? '' } })}
-            label={`${text.meterCap}: ${meter}`}
-          />
-        ))}
+        <Terms {...field} workspace={item.workspace} plan={plan} />
       </div>
-      <NamedLimitFields {...field} workspace={item.workspace} inherited={plan?.namedLimits} />
       <Reason {...field} />
     </Ask>
   );

@@ -7,7 +7,7 @@ import type { Column } from '../parts/table';
 import { Status, When } from '../parts/words';
 import { address } from '../routes';
 import type { Plan } from '../schema';
-import { namedQuotasOf, quotaOf, shareOf } from '../screens/quota';
+import { hasRoom, namedQuotasOf, quotaOf, shareOf } from '../screens/quota';
 import { SharedBy } from '../screens/shared_account';
 import { text } from '../text';
 import { number } from '../text/formats';
@@ -25,18 +25,22 @@ function Name({ of }: { of: Key }): ReactElement {
   );
 }
 
-// Without `quota`, it shows the fullest of the named ones.
+// It shows a quota that is in overage, else the plain one, else the fullest of the named ones.
 export function Used({ of }: { of: Key }): ReactElement {
-  const [fullest] = namedQuotasOf(of)
-    .map(([name, { used = 0, limit }]) => ({ name, used, total: limit }))
+  const [quota, share] = [quotaOf(of), shareOf(of)];
+  const named = namedQuotasOf(of)
+    .map(([name, one]) => ({ ...one, name, used: one.used ?? 0, total: one.limit }))
     .sort((a, b) => b.used * a.total - a.used * b.total);
-  const share = shareOf(of) ?? fullest;
-  if (!share) return <span className="muted">{text.customerNoQuota}</span>;
+  const all = [...(quota && share ? [{ ...quota, ...share, name: '' }] : []), ...named];
+  const shown = all.find((one) => one.overage && one.overageUsed) ?? all[0];
+  if (!shown) return <span className="muted">{text.customerNoQuota}</span>;
+  const { name, used, total, overageUsed } = shown;
   return (
     <>
-      {share === fullest && `${fullest.name}: `}
-      {text.keyUsed(number(share.used), number(share.total))}
-      <Meter used={share.used} limit={share.total} label={text.keyQuotaLeft} />
+      {name && `${name}: `}
+      {text.keyUsed(number(used), number(total))}
+      <Meter used={used} limit={total} isOpen={hasRoom(shown)} label={text.keyQuotaLeft} />
+      {!!overageUsed && <p className="small">{`${text.namedOverage}: ${number(overageUsed)}`}</p>}
     </>
   );
 }
@@ -73,4 +77,5 @@ export const exportedColumns: CsvColumn<Key>[] = [
   ['customerSince', (one) => one.customerSince],
   ['nextPlan', (one) => one.nextPlan],
   ['expiresAt', (one) => one.expiresAt],
+  ['overageUsed', (one) => quotaOf(one)?.overageUsed],
 ];

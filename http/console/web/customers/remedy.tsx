@@ -51,7 +51,7 @@ function Raise(of: Omit<Properties, 'id'> & { item: Key }): ReactElement {
     const kept = item.customerSince ? {} : { window, timeZone, anchor, lease, overdraft };
     const period = kind === 'quota' ? kept : rate;
     const body = { [member]: { ...period, limit }, reason: form.reason.trim() || undefined };
-    const options = { method: 'PATCH', body, revision: item.revision } as const;
+    const options = { method: 'PATCH', body, revision: item.revision, asksFirst: true } as const;
     if (!(await writing.write(settingsPath(item), options))) return;
     announce(text.keySaved(name));
     onClose();

@@ -43,9 +43,16 @@ export function Figure({ label, value, href, note, tone }: FigureProperties): Re
   );
 }
 
-export function Meter(of: { used: number; limit: number; label: string }): ReactElement {
-  const { used, limit, label } = of;
-  const tone = used >= limit ? 'bad' : used >= 0.8 * limit ? 'warn' : undefined;
+interface MeterProperties {
+  used: number;
+  limit: number;
+  label: string;
+  // Checks are allowed beyond the limit too.
+  isOpen?: boolean;
+}
+
+export function Meter({ used, limit, label, isOpen }: MeterProperties): ReactElement {
+  const tone = used >= limit && !isOpen ? 'bad' : used >= 0.8 * limit ? 'warn' : undefined;
   // A limit of zero is used up from the start.
   const [value, max] = limit > 0 ? [used, limit] : [1, 1];
   return <meter aria-label={label} data-tone={tone} value={value} max={max} />;

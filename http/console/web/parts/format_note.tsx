@@ -3,6 +3,7 @@
 import type { ReactElement } from 'react';
 import { useReading } from '../reading';
 import { mayOpen } from '../screens';
+import { session } from '../session';
 import { text } from '../text';
 import type { Cluster } from '../types';
 
@@ -14,10 +15,23 @@ export function UnrecordedRequestsNote(): ReactElement | null {
   return <p className="banner warn">{text.formatLacksRequests}</p>;
 }
 
-export function FormatNote({ needs }: { needs: number }): ReactElement | null {
+// In a long dialog, the warning would appear behind the button that saves.
+const bringIntoView = (note: HTMLElement | null) => note?.scrollIntoView({ block: 'nearest' });
+
+// `because` adds to the warning what needs the format, and what to do first.
+export function FormatNote(of: { needs: number; because?: string }): ReactElement | null {
+  const { needs, because } = of;
   const mayRead = mayOpen('cluster');
   const { body, problem } = useReading<Cluster>(mayRead ? 'cluster' : null);
-  if (!mayRead || problem) return <p className="muted small">{text.formatNeeded(needs)}</p>;
-  if (!body || body.format >= needs) return null;
-  return <p className="banner warn">{text.formatMoves(needs)}</p>;
+  const isUnknown = !mayRead || problem;
+  if ((body?.format ?? session.value?.ledgerFormat ?? 0) >= needs) return null;
+  if (!isUnknown && !body) return null;
+  return (
+    <p
+      ref={because ? bringIntoView : undefined}
+      className={isUnknown && !because ? 'muted small' : 'banner warn'}
+    >
+      {isUnknown ? text.formatNeeded(needs) : text.formatMoves(needs)} {because}
+    </p>
+  );
 }

@@ -1,6 +1,7 @@
 // The state of a key or an account. It is green only if nothing is known to stand in its way.
 
 import type { ReactElement } from 'react';
+import type { QuotaShare } from '../schema';
 import { text } from '../text';
 import { capital, relative } from '../text/formats';
 import type { Key } from '../types';
@@ -9,6 +10,13 @@ const soon = 7 * 24 * 3600e3;
 
 // A look is named after the status that has it: `revoked` is red, and `expiring` is amber.
 type Badge = [look: string, label: string | undefined];
+
+// The share's own `percent` counts the overage as room.
+function nearText(share?: QuotaShare): string {
+  const { used = 0, included, percent } = share ?? {};
+  if (included && used > included) return text.healthInOverage;
+  return text.keysQuotaFrom(`${included ? Math.floor((100 * used) / included) : percent}`);
+}
 
 function healthBadge({ health }: Key): Badge | null {
   switch (health?.state) {
@@ -20,9 +28,9 @@ function healthBadge({ health }: Key): Badge | null {
     case 'refused':
       return ['revoked', text.keysFlags.refused?.[0]];
     case 'quota_near':
-      return ['expiring', text.keysQuotaFrom(`${health.quota?.percent}`)];
+      return ['expiring', nearText(health.quota)];
     case 'account_quota_near':
-      return ['expiring', text.keysQuotaFrom(`${health.account?.quota?.percent}`)];
+      return ['expiring', nearText(health.account?.quota)];
     case 'old_secret_in_use':
       return ['expiring', text.keysFlags.oldSecretInUse?.[0]];
     default:

@@ -1,15 +1,15 @@
 // The plans of a workspace, for the screens that name or offer them.
 
-import { limitText, overageText } from '../portal/named_meters';
+import { limitText } from '../portal/named_meters';
 import * as en from '../portal/text/en';
 import * as es from '../portal/text/es';
 import { useReading, type Reading } from '../reading';
 import type { Plan, Quota } from '../schema';
-import { quotaLimit, rateLimitText, weekdays } from '../screens/quota';
+import { overageText, quotaLimit, rateLimitText, weekdays } from '../screens/quota';
 import { text } from '../text';
 import { t } from '../text/language';
 import type { Page } from '../types';
-import { systemWorkspace } from '../workspaces';
+import { systemWorkspace, workspaces } from '../workspaces';
 
 // A workspace has at most 1,000 plans, so one page holds them all.
 export function usePlans(workspace: string | undefined, keepSeconds = 60): Reading<Page<Plan>> {
@@ -24,6 +24,14 @@ export function usePlanOf(workspace: string, slug: string | null | undefined): P
 export function usePlanName(workspace: string, slug: string | null | undefined): string {
   return usePlanOf(workspace, slug)?.name ?? slug ?? text.planNone;
 }
+
+export const metersOf = (workspace: string): string[] =>
+  Object.keys(workspaces.value?.find(({ slug }) => slug === workspace)?.meters ?? {});
+
+// Whether a portal session should name the right `caps`, which older nodes refuse.
+export const useHasCaps = (workspace: string): boolean =>
+  usePlans(workspace).body?.items.some((one) => one.namedLimits || one.quota?.overage) ||
+  metersOf(workspace).length > 0;
 
 // A customer's billing date replaces the anchor of their plan's quota.
 function billedOn(date: string, quota: Quota): Quota {
@@ -41,10 +49,10 @@ type Terms = Pick<Plan, 'quota' | 'rateLimit' | 'keyRateLimit' | 'namedLimits'>;
 export const meterWords = t(en.quota, es.quota);
 
 export const namedTexts = ({ namedLimits }: Terms): string[] =>
-  Object.entries(namedLimits ?? {}).map(([name, one]) => {
-    const extra = one.overage && ` · ${meterWords.extra}: ${overageText(one.overage, meterWords)}`;
-    return `${name} (${one.meter}): ${limitText(one, meterWords)}${extra || ''}`;
-  });
+  Object.entries(namedLimits ?? {}).map(
+    ([name, one]) =>
+      `${name} (${one.meter}): ${limitText(one, meterWords)}${overageText(one.overage)}`,
+  );
 
 export function planLimits(plan: Terms, billingDate = ''): string {
   const { quota, rateLimit, keyRateLimit } = plan;

@@ -1,20 +1,25 @@
 // Creates, changes and deletes a plan.
 
-import type { ReactElement } from 'react';
+import { useState, type ReactElement } from 'react';
 import { customersFormat } from '../customers/record';
 import { useForm } from '../form';
+import { metersFormat } from '../ledger_format';
 import { Ask, Reason } from '../parts/ask';
 import { TextField, Tick } from '../parts/fields';
+import { Fold } from '../parts/fold';
 import { FormatNote } from '../parts/format_note';
 import { useWriting } from '../reading';
 import type { Plan } from '../schema';
-import { LimitFields } from '../screens/limit_fields';
-import { changedLimits, limitsOf, overdraftUnits, words } from '../screens/limit_form';
+import { RateFields } from '../screens/limit_fields';
+import { changedLimits, limitsOf } from '../screens/limit_form';
 import { changesOf } from '../screens/metadata_patch';
+import { ScopePicker } from '../screens/scope_choice';
 import { announce } from '../store';
 import { text } from '../text';
 import { list } from '../text/formats';
-import { changedNamedLimits, metersFormat, NamedLimitFields, rowsOf } from './named_limits';
+import type { Workspace } from '../types';
+import { LimitEditors } from './limit_editor';
+import { isRate, newRow, overdraftUnits, rowsOfPlan } from './limit_rows';
 
 function slugOf(name: string): string {
   const plain = name.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().slice(0, 64);
@@ -31,33 +36,38 @@ function usersOf(plan?: Plan): string {
 }
 
 interface Properties {
-  workspace: string;
+  workspace: Workspace;
   // Missing for a new plan.
   plan?: Plan;
   onClose: () => void;
 }
 
+function formOf(plan?: Plan) {
+  const rows = rowsOfPlan(plan);
+  const blank = newRow({ kind: 'quota', meter: 'cost', window: 'month' });
+  if (rows.every(isRate)) rows.unshift({ ...blank, overdraft: plan ? '' : '1%' });
+  const scoped = { capsScopes: !!plan?.scopes, scopes: plan?.scopes ?? [] };
+  return { ...limitsOf(plan ?? {}), rows, ...scoped, name: plan?.name ?? '', slug: '', reason: '' };
+}
+
 export function PlanDialog({ workspace, plan, onClose }: Properties): ReactElement {
-  const old = limitsOf(plan ?? {});
-  const overdraft = plan ? old.overdraft : '1%';
-  const first = { ...old, overdraft, name: plan?.name ?? '', slug: '', reason: '' };
-  const named = rowsOf(plan?.namedLimits);
-  const scoped = { capsScopes: !!plan?.scopes, scopes: plan?.scopes?.join(', ') ?? '' };
-  const { form, field, writing } = useForm({ ...first, ...scoped, named });
+  const [old] = useState(() => formOf(plan));
+  const { form, field, writing } = useForm(old);
   const name = form.name.trim();
+  const hasAdvanced = !!form.keyRate || form.capsScopes || form.rows.some(isRate);
   const send = async (): Promise<void> => {
-    const path = `workspaces/${workspace}/plans`;
+    const path = `workspaces/${workspace.slug}/plans`;
     const body = {
       name,
       ...changedLimits(form, old),
-      namedLimits: changedNamedLimits(form.named, named),
-      scopes: changesOf(plan?.scopes, form.capsScopes ? words(form.scopes) : undefined),
+      scopes: changesOf(plan?.scopes, form.capsScopes ? form.scopes : undefined),
       reason: form.reason.trim() || undefined,
     };
     const slug = plan?.slug ?? (form.slug.trim() || slugOf(name));
+    const change = { method: 'PATCH', body, revision: plan?.revision, asksFirst: true } as const;
     const answer = plan
-      ? await writing.write(`${path}/${slug}`, { method: 'PATCH', body, revision: plan.revision })
-      : await writing.write(path, { method: 'POST', body: { ...body, slug } });
+      ? await writing.write(`${path}/${slug}`, change)
+      : await writing.write(path, { method: 'POST', body: { ...body, slug }, asksFirst: true });
     if (!answer) return;
     announce(text.planSaved(name));
     onClose();
@@ -82,17 +92,30 @@ export function PlanDialog({ workspace, plan, onClose }: Properties): ReactEleme
             help={text.planSlugHelp}
           />
         )}
-        <LimitFields {...field} workspace={workspace} kind="plan" />
+        <LimitEditors {...field} workspace={workspace.slug} holder="plan" kind="quota" />
+        <RateFields {...field} name="rate" usual={text.newKeyNoLimit} />
       </div>
-      <NamedLimitFields {...field} workspace={workspace} />
-      <Tick {...field} name="capsScopes" label={text.planCapsScopes} />
-      {form.capsScopes && (
-        <TextField {...field} name="scopes" label={text.keysScopes} maxLength={20000} />
-      )}
-      {form.capsScopes && !form.named.length && <FormatNote needs={metersFormat} />}
-      {(form.keyRate || (form.quota && !!overdraftUnits(form))) && (
-        <FormatNote needs={customersFormat} />
-      )}
+      <Fold title={text.planAdvanced} opens={hasAdvanced}>
+        <div className="stack">
+          <div className="fields">
+            <RateFields {...field} name="keyRate" usual={text.newKeyRateDefault} />
+          </div>
+          <LimitEditors {...field} workspace={workspace.slug} holder="plan" kind="rate" />
+          <div>
+            <Tick {...field} name="capsScopes" label={text.planCapsScopes} />
+            <p className="muted small">{text.planScopesHelp}</p>
+            {form.capsScopes && (
+              <ScopePicker
+                workspace={workspace}
+                chosen={form.scopes}
+                onChoose={(scopes) => field.change({ scopes })}
+              />
+            )}
+          </div>
+        </div>
+      </Fold>
+      {form.capsScopes && <FormatNote needs={metersFormat} />}
+      {(form.keyRate || form.rows.some(overdraftUnits)) && <FormatNote needs={customersFormat} />}
       {usersOf(plan) && <p className="banner warn">{text.planAffects(usersOf(plan))}</p>}
       <Reason {...field} />
     </Ask>

@@ -11,7 +11,6 @@ import type { Plan } from '../schema';
 import { quotaLimit, rateLimitText } from '../screens/quota';
 import { may } from '../session';
 import { text } from '../text';
-import { number } from '../text/formats';
 import { namedTexts, usePlans } from './known_plans';
 import { DeletePlan, PlanDialog } from './plan_dialogs';
 
@@ -52,8 +51,7 @@ export function Plans({ workspace }: WorkspaceProperties): ReactElement {
           columns={[
             [text.keysName, 'wide', ({ name }) => name],
             [text.keyId, 'wide muted', ({ slug }) => <code>{slug}</code>],
-            [text.keyQuota, 'named', (plan) => cell(plan, plan.quota, quotaLimit)],
-            [text.overdraft, 'named', ({ quota }) => number(quota?.overdraft ?? 0)],
+            [text.keyQuota, 'named wide', (plan) => cell(plan, plan.quota, quotaLimit)],
             [text.keyRateLimit, 'named', (plan) => cell(plan, plan.rateLimit, rateLimitText)],
             body?.items.some((plan) => plan.keyRateLimit)
               ? [text.planKeyRate, 'named', ({ keyRateLimit: of }) => of && rateLimitText(of)]
@@ -65,7 +63,7 @@ export function Plans({ workspace }: WorkspaceProperties): ReactElement {
       )}
       {open?.plan && open.deletes && <DeletePlan plan={open.plan} onClose={onClose} />}
       {open && !open.deletes && (
-        <PlanDialog workspace={workspace.slug} plan={open.plan} onClose={onClose} />
+        <PlanDialog workspace={workspace} plan={open.plan} onClose={onClose} />
       )}
     </main>
   );

@@ -3,7 +3,7 @@
 import { useRef, useState, type ReactElement } from 'react';
 import { CopyButton } from '../parts/copy';
 import { Segments } from '../parts/segments';
-import { useHasCaps } from '../plans/named_limits';
+import { useHasCaps } from '../plans/known_plans';
 import { text } from '../text';
 import type { Workspace } from '../types';
 import { frameSnippet, sessionSnippets, snippetLanguages, type SnippetLanguage } from './snippets';

@@ -2,13 +2,13 @@
 
 import type { FormEvent, ReactElement } from 'react';
 import { useForm, type Field } from '../form';
+import { metersFormat } from '../ledger_format';
 import { TextField } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import type { WorkspaceProperties } from '../parts/in_workspace';
 import { SelectField } from '../parts/select';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
-import { metersFormat } from '../plans/named_limits';
 import { span } from '../portal/meter';
 import * as en from '../portal/text/en';
 import * as es from '../portal/text/es';

@@ -5,7 +5,7 @@ import { openPortal } from '../customers/open_portal';
 import { useForm } from '../form';
 import { Ask } from '../parts/ask';
 import { TextField } from '../parts/fields';
-import { useHasCaps } from '../plans/named_limits';
+import { useHasCaps } from '../plans/known_plans';
 import { may } from '../session';
 import { text } from '../text';
 

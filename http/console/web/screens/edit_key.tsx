@@ -74,7 +74,8 @@ export function EditKey({ item, workspace, onClose }: Properties): ReactElement 
     const patch = patchOf(after.customer ? { ...form, account: old.account } : form, old);
     let current = revision;
     if (!patched && Object.keys(patch).length > 0) {
-      const options = { method: 'PATCH', body: { ...patch, reason }, revision: current } as const;
+      const [body, asksFirst] = [{ ...patch, reason }, 'quota' in patch || 'plan' in patch];
+      const options = { method: 'PATCH', body, revision: current, asksFirst } as const;
       const answer = await write<Key>(`keys/${item.id}`, options);
       if (!answer) return undefined;
       current = answer.body.revision;

@@ -8,12 +8,13 @@ import type { Remedy } from '../customers/remedy';
 import { Dialog } from '../parts/dialog';
 import { NumberField, TextField } from '../parts/fields';
 import { Icon, Opener } from '../parts/icons';
+import { Picks } from '../parts/picks';
 import { SelectField } from '../parts/select';
 import { Table } from '../parts/table';
 import { Trouble } from '../parts/trouble';
 import { StatedReason, Who } from '../parts/who';
 import { When } from '../parts/words';
-import { metersOf } from '../plans/named_limits';
+import { metersOf } from '../plans/known_plans';
 import { useReading } from '../reading';
 import type { RefusalCauses } from '../schema';
 import { may } from '../session';
@@ -22,6 +23,7 @@ import { capital, fill, list, number, numberOrText } from '../text/formats';
 import type { Explanation, Key } from '../types';
 import { words } from './limit_form';
 import { quotaLimit, rateLimitText } from './quota';
+import { ScopeNames } from './scope_choice';
 
 type Rule = Explanation['rules'][number];
 
@@ -37,10 +39,10 @@ export function Why({ item, since, onRemedy, onClose }: Properties): ReactElemen
   const reading = useReading<RefusalCauses>(causesPath(item.workspace, { key: item.id, since }));
   const secrets = [...item.secrets].reverse();
   const blank = { secret: String(secrets[0]?.version), scopes: '', ip: '', origin: '' };
-  const [form, setForm] = useState({ ...blank, meters: '', cost: '' });
+  const [form, setForm] = useState({ ...blank, meters: [] as string[], cost: '' });
   const [path, setPath] = useState('');
   const ask = (next: typeof form): void => {
-    const [scopes, meters] = [next.scopes, next.meters].map((list) => words(list).join());
+    const [scopes, meters] = [words(next.scopes).join(), next.meters.join()];
     const fields = { ...next, scopes, meters, ip: next.ip.trim(), cost: numberOrText(next.cost) };
     setForm(next);
     setPath(`keys/${item.id}/explanation${query(fields)}`);
@@ -57,13 +59,17 @@ export function Why({ item, since, onRemedy, onClose }: Properties): ReactElemen
         <details onToggle={begin}>
           <Opener>{text.whyTry}</Opener>
           <div className="fields asking">
-            <TextField {...field} name="scopes" label={text.whyScopes} />
+            <TextField {...field} name="scopes" label={text.whyScopes} list="scope-names" />
+            <ScopeNames workspace={item.workspace} />
             <TextField {...field} name="ip" label={text.whyAddress} />
             <NumberField {...field} name="cost" label={text.recentCost} placeholder="1" />
             {item.allowedOrigins && <TextField {...field} name="origin" label={text.whyOrigin} />}
-            {metersOf(item.workspace).length > 0 && (
-              <TextField {...field} name="meters" label={text.metersTitle} />
-            )}
+            <Picks
+              legend={text.metersTitle}
+              names={metersOf(item.workspace)}
+              chosen={form.meters}
+              onChoose={(meters) => field.change({ meters })}
+            />
             {secrets.length > 1 && (
               <SelectField
                 label={text.whySecret}

@@ -1,34 +1,29 @@
-// The form fields for the limits of a key, account or plan.
+// The form fields for the limits of a key, account or customer.
 
 import { useState, type ReactElement } from 'react';
 import type { Field } from '../form';
 import { NumberField, TextField } from '../parts/fields';
 import { SelectField } from '../parts/select';
 import { planLimits, usePlans } from '../plans/known_plans';
+import { LimitEditors } from '../plans/limit_editor';
 import { useReading } from '../reading';
 import type { Plan } from '../schema';
 import { text } from '../text';
 import type { Key, Page } from '../types';
-import { systemWorkspace } from '../workspaces';
 import { AccountSearch, accountsPath } from './account_search';
-import { inheritedWindow, isCalendar, overdraftUnits, takesAnchor } from './limit_form';
-import type { LimitForm } from './limit_form';
-import { anchorText, weekdays } from './quota';
+import { takesAnchor, type LimitForm } from './limit_form';
 import { sharedKeyOf } from './shared_account';
-
-// TypeScript 4.8 doesn't know this function yet.
-declare const Intl: { supportedValuesOf: (kind: 'timeZone') => string[] };
 
 interface Properties extends Field<LimitForm> {
   workspace: string;
-  kind: 'key' | 'account' | 'customer' | 'plan';
+  kind: 'key' | 'account' | 'customer';
   // The key's owner decides its account.
   hidesAccount?: boolean;
 }
 
 export function LimitFields({ workspace, kind, hidesAccount, ...field }: Properties): ReactElement {
   const { form, change } = field;
-  const plans = usePlans(kind === 'plan' ? undefined : workspace).body?.items ?? [];
+  const plans = usePlans(workspace).body?.items ?? [];
   const plan = plans.find(({ slug }) => slug === form.plan);
   const options = plans.map(({ slug, name }): [string, string] => [slug, name]);
   // A closed customer's plan may have been deleted.
@@ -49,26 +44,7 @@ export function LimitFields({ workspace, kind, hidesAccount, ...field }: Propert
       )}
       <BillingDay {...field} {...{ plan, isCustomer }} />
       <RateFields {...field} name="rate" usual={plan?.rateLimit ? text.planLimit : usualRate} />
-      {kind === 'plan' && <RateFields {...field} name="keyRate" usual={text.newKeyRateDefault} />}
-      <NumberField
-        {...field}
-        name="quota"
-        pointer="/quota/limit"
-        label={text.keyQuota}
-        placeholder={plan?.quota ? text.planLimit : text.newKeyNoLimit}
-      />
-      {form.quota && <PeriodFields {...field} plan={plan} />}
-      {form.quota && workspace !== systemWorkspace && (
-        <TextField
-          {...field}
-          invalid={form.overdraft && overdraftUnits(form) === undefined ? text.overdraftForm : ''}
-          name="overdraft"
-          pointer="/quota/overdraft"
-          label={text.overdraft}
-          placeholder={String((isCustomer && plan?.quota?.overdraft) || 0)}
-          help={text.overdraftHelp}
-        />
-      )}
+      <LimitEditors {...field} workspace={workspace} holder={kind} kind="quota" />
       {kind === 'key' && (
         <>
           {!hidesAccount && <AccountChoice {...field} workspace={workspace} />}
@@ -89,7 +65,7 @@ export function LimitFields({ workspace, kind, hidesAccount, ...field }: Propert
 
 type RateProperties = Field<LimitForm> & { name: 'rate' | 'keyRate'; usual: string };
 
-function RateFields({ name, usual, ...field }: RateProperties): ReactElement {
+export function RateFields({ name, usual, ...field }: RateProperties): ReactElement {
   const window = field.form[`${name}Window`];
   const [windows] = useState([...new Set(['1s', '1m', '1h', window])]);
   const label = (words: string): string => (name === 'rate' ? words : text.planPerKey(words));
@@ -127,61 +103,6 @@ export function BillingDay({ plan, isCustomer, ...field }: BillingProperties): R
       help={isCustomer ? text.customerBillingHelp : text.planBillingHelp}
       optional
     />
-  );
-}
-
-const anchors: Record<string, string[] | undefined> = {
-  week: weekdays,
-  month: Array.from({ length: 31 }, (_, index) => String(index + 1)),
-};
-
-function PeriodFields({ plan, ...field }: Field<LimitForm> & { plan?: Plan }): ReactElement {
-  const { form, change } = field;
-  const [windows] = useState([...new Set(['day', 'week', 'month', 'year', '', form.window])]);
-  const starts = anchors[form.window];
-  const inherited = plan?.quota ? text.quotaAsPlan : text.quotaPerBillingMonth;
-  const nameOf = (one: string) => (one === inheritedWindow ? inherited : text.quotaPer(one));
-  return (
-    <>
-      <SelectField
-        label={text.keyPeriod}
-        value={form.window}
-        options={windows.map((one) => [one, nameOf(one)])}
-        onChange={(window) => change({ window, anchor: '' })}
-      />
-      {starts && (
-        <SelectField
-          label={text.quotaStarts}
-          value={form.anchor}
-          options={starts.map((one, index) => [index ? one : '', anchorText(form.window, one)])}
-          onChange={(anchor) => change({ anchor })}
-        />
-      )}
-      {form.window === 'year' && (
-        <TextField
-          {...field}
-          name="anchor"
-          pointer="/quota/anchor"
-          label={text.quotaStarts}
-          placeholder="01-01"
-          help={text.quotaYearHelp}
-        />
-      )}
-      {isCalendar(form.window) && (
-        <TextField
-          {...field}
-          name="zone"
-          pointer="/quota/timeZone"
-          label={text.quotaZone}
-          list="zones"
-        />
-      )}
-      <datalist id="zones">
-        {Intl.supportedValuesOf('timeZone').map((zone) => (
-          <option key={zone} value={zone} />
-        ))}
-      </datalist>
-    </>
   );
 }
 

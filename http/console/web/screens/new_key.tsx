@@ -53,7 +53,8 @@ export function NewKey({ workspace, account }: Properties): ReactElement {
   const list = address('keys', '', { workspace: workspace.slug });
 
   const create = async (): Promise<void> => {
-    const answer = await write<KeyAndToken>(path, { method: 'POST', body });
+    const asksFirst = 'quota' in body || 'plan' in body;
+    const answer = await write<KeyAndToken>(path, { method: 'POST', body, asksFirst });
     if (answer) setMade(answer.body);
   };
   const submit = (event: FormEvent): void => {

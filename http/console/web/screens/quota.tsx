@@ -22,14 +22,27 @@ export function rateLimitOf(key: Key, workspace: Workspace | null): schema.RateL
   return (key.limits ?? key).rateLimit ?? inherited ?? null;
 }
 
-// `total` includes the credits. A record of the past has no health, but its balance tells as much.
+// `total` is the limit and the credits, so `used` exceeds it by the overage. A record of the past
+// has no health, but its balance tells as much.
 export function shareOf(key: Key): { used: number; total: number } | undefined {
   const quota = quotaOf(key);
   if (!quota) return undefined;
+  const fullest = key.health?.quota?.limitName ? undefined : key.health?.quota;
+  if (fullest?.included) return { used: fullest.used, total: fullest.included };
+  if (fullest && quota.overage === undefined) return fullest;
   const total = quota.limit + Math.max(quota.credits ?? 0, 0);
-  const fullest = key.health?.quota;
-  return fullest && !fullest.limitName ? fullest : { used: total - quota.remaining, total };
+  return { used: total + (quota.overageUsed || -quota.remaining), total };
 }
+
+// Whether checks that cost units are still allowed, if only as overage.
+export const hasRoom = ({ remaining = 1, overage, overageUsed = 0 }: Balance): boolean =>
+  remaining > 0 || overage === 'unlimited' || overageUsed < Number(overage ?? 0);
+
+type Balance = Pick<schema.NamedLimitInForce, 'remaining' | 'overage' | 'overageUsed'>;
+
+// What follows the size of a quota. Empty for a hard limit.
+export const overageText = (overage?: schema.Overage): string =>
+  overage ? ` + ${text.quotaOverage(Number(overage))}` : '';
 
 export function rateLimitText(rate: schema.RateLimit | null | undefined): string {
   return rate ? text.keyRate(number(rate.limit), text.span(rate.window)) : text.newKeyNoLimit;
@@ -50,25 +63,26 @@ export function anchorText(window: string, anchor: string): string {
 
 export function quotaLimit(quota: schema.Quota | null): string {
   if (!quota) return text.newKeyNoLimit;
-  const { limit, window, timeZone, anchor } = quota;
+  const { limit, window, timeZone, anchor, overage } = quota;
   const per =
     anchor && window
       ? text.quotaFrom(window, anchorText(window, String(anchor)))
       : text.quotaPer(window ?? '');
-  return `${number(limit)} ${per}${timeZone ? ` (${timeZone})` : ''}`;
+  return `${number(limit)} ${per}${timeZone ? ` (${timeZone})` : ''}${overageText(overage)}`;
 }
 
 export function QuotaUsed({ of }: { of: Key }): ReactElement | null {
   const [quota, share] = [quotaOf(of), shareOf(of)];
   if (!quota || !share) return null;
-  const { remaining, resetsAt, credits = 0 } = quota;
+  const { remaining, resetsAt, credits = 0, overageUsed = 0 } = quota;
+  const isOpen = hasRoom(quota);
   return (
     <>
       {quotaLimit(quota)}
       {of.plan && (of.quota || of.quotaOverride) && (
         <p className="muted small">{text.planException}</p>
       )}
-      <Meter used={share.used} limit={share.total} label={text.keyQuotaLeft} />
+      <Meter used={share.used} limit={share.total} isOpen={isOpen} label={text.keyQuotaLeft} />
       <p>
         <strong>{text.keyUsed(number(share.used), number(share.total))}</strong>
       </p>
@@ -77,13 +91,17 @@ export function QuotaUsed({ of }: { of: Key }): ReactElement | null {
           {credits < 0 ? text.quotaDebt : text.quotaCredits}: {number(Math.abs(credits))}
         </p>
       )}
-      {remaining > 0 ? (
+      {overageUsed > 0 && (
+        <p>
+          {text.namedOverage}: {number(overageUsed)}
+        </p>
+      )}
+      {remaining > 0 && (
         <p>
           {text.quotaRemaining}: {number(remaining)}
         </p>
-      ) : (
-        <p className="error">{text.quotaSpent}</p>
       )}
+      {!isOpen && <p className="error">{text.quotaSpent}</p>}
       {/* Beside a used-up quota, the overdraft would look like units that are left. */}
       {remaining > 0 && !!quota.overdraft && (
         <>

@@ -7,7 +7,7 @@ import { Ask, Reason } from '../parts/ask';
 import { NumberField } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
-import { metersOf } from '../plans/named_limits';
+import { metersOf } from '../plans/known_plans';
 import type { RefundResult } from '../schema';
 import { announce } from '../store';
 import { text } from '../text';

@@ -15,29 +15,68 @@ const parts = ['fromPlan', 'fromCredits', 'overage'] as const;
 type Part = (typeof parts)[number];
 
 type Split = Record<'cost' | Part, number>;
+type Line = Split & { adjustment: boolean };
 
 const sumOf = (lines: Split[], part: keyof Split): number =>
   lines.reduce((sum, line) => sum + line[part], 0);
 
-// Credits were paid for in advance.
-export const amountOf = ({ cost, adjustments, lines }: Statement): number =>
-  cost + adjustments - sumOf(lines ?? [], 'fromCredits');
-
 const linesOn = ({ meterLines = [] }: Statement, meter: string) =>
   meterLines.filter((line) => line.meter === meter);
 
-function Amounts({ of }: { of: Statement }): ReactElement {
-  const meters = Object.keys(of.meters ?? {}).map((meter) => {
-    const lines = linesOn(of, meter);
-    const amount = sumOf(lines, 'cost') - sumOf(lines, 'fromCredits');
-    return <p key={meter} className="small">{`${meter}: ${number(amount)}`}</p>;
-  });
+// The lines of each meter. Those of `cost` are left out if only other meters have units.
+function linesByMeter(of: Statement): [meter: string, lines: Line[]][] {
+  const meters = Object.keys(of.meters ?? {});
+  const hasCost = !!of.lines?.length || meters.length === 0;
+  return [...(hasCost ? ['cost'] : []), ...meters].map((meter) => [
+    meter,
+    meter === 'cost' ? of.lines ?? [] : linesOn(of, meter),
+  ]);
+}
+
+// What is owed on each meter: its overage, with the corrections to earlier periods. The plan's fee
+// covers the included units, and credits were paid for in advance.
+export function owedIn(statements: Statement[]): [meter: string, units: number][] {
+  const owed = new Map<string, number>();
+  for (const [meter, lines] of statements.flatMap(linesByMeter)) {
+    owed.set(meter, (owed.get(meter) ?? 0) + sumOf(lines, 'overage'));
+  }
+  return [...owed].filter(([, units]) => units !== 0);
+}
+
+export const owedTexts = (statements: Statement[]): string[] =>
+  owedIn(statements).map(([meter, units]) =>
+    meter === 'cost' ? text.countUnits(units) : `${number(units)} ${meter}`,
+  );
+
+// A ledger below format 6 doesn't record how units were paid.
+function Owed({ of }: { of: Statement }): ReactElement {
+  const owed = owedTexts([of]);
+  if (!of.lines) return <span className="muted">{text.statement.unknown}</span>;
+  if (owed.length === 0) return <span className="muted">{text.statement.nothing}</span>;
   return (
-    <div>
-      <strong>{number(amountOf(of))}</strong>
-      {meters}
+    <div className="owed">
+      {owed.map((one) => (
+        <p key={one}>{one}</p>
+      ))}
     </div>
   );
+}
+
+function Usage({ of }: { of: Statement }): ReactElement {
+  const words = text.statementParts;
+  const meters = linesByMeter(of).map(([meter, lines]) => {
+    const own = lines.filter((line) => !line.adjustment);
+    const late = of.lines ? sumOf(lines, 'cost') - sumOf(own, 'cost') : of.adjustments;
+    const shown = of.lines ? parts.filter((one) => one !== 'fromCredits' || sumOf(own, one)) : [];
+    const figures = [
+      `${number(of.lines ? sumOf(own, 'cost') : of.cost)}\u00a0${words.cost}`,
+      ...shown.map((part) => `${number(sumOf(own, part))}\u00a0${words[part]}`),
+      ...(late ? [`${number(late)}\u00a0${words.late}`] : []),
+    ];
+    const name = meter === 'cost' ? text.quotaUnits : meter;
+    return <p key={meter}>{`${of.meters ? `${name}: ` : ''}${figures.join(' · ')}`}</p>;
+  });
+  return <div>{meters}</div>;
 }
 
 // The server joins the plans beyond its limit of entries under `*`.
@@ -70,8 +109,8 @@ export function statementColumns(open: string, onOpen: (id: string) => void): Co
   return [
     [text.keyPeriod, '', period],
     [text.planOne, 'named wide', plansOf],
-    [words.included, 'named', includedIn],
-    [words.amount, 'named', (one) => <Amounts of={one} />, '-amount'],
+    [words.usage, 'wide', (one) => <Usage of={one} />, '-cost'],
+    [words.amount, 'named', (one) => <Owed of={one} />, '-amount'],
     [text.keysStatus, 'statement-state', (one) => <State of={one} />],
   ];
 }
@@ -107,17 +146,18 @@ export function Details({ of }: { of: Statement }): ReactElement {
         of={[
           ...figures.map(([name, value]): [string, string] => [name, number(value)]),
           [text.quotaZone, of.timeZone],
+          of.included !== null && [text.namedSize, includedIn(of)],
           gaps.length > 0 && [words.gaps, gaps.join('; ')],
         ]}
       />
-      <p className="muted small beneath">{lines ? words.formula : words.unsplit}</p>
+      {!lines && <p className="muted small beneath">{words.unsplit}</p>}
       {plans && plans.length > 1 && (
         <ByPlan
           caption={text.screens.plans}
           items={plans}
           columns={[
             [text.keyPeriod, '', ({ from, until }) => dayRange(from, until, of.timeZone)],
-            [words.included, 'named', includedIn],
+            [text.namedSize, 'named', includedIn],
             unitsColumn('cost'),
           ]}
         />
@@ -151,7 +191,7 @@ function sourceOf({ adjustment }: { adjustment: boolean }, source: string): stri
 }
 
 function unitsColumn(name: 'cost' | Part): Column<Split> {
-  return [text.statement[name], 'named', (one) => number(one[name])];
+  return [text.statement[name === 'cost' ? 'used' : name], 'named', (one) => number(one[name])];
 }
 
 function ByPlan<Item extends Pick<Statement, 'plan'>>(of: {

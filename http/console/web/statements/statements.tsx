@@ -21,11 +21,16 @@ import { hasWords } from '../search';
 import { useSorted, type Sorting } from '../sorting';
 import { useShared } from '../store';
 import { text } from '../text';
-import { language } from '../text/formats';
+import { language, list } from '../text/formats';
 import type { Key, Statement, Workspace } from '../types';
-import { amountOf, Details, exportedColumns, plansOf, statementColumns } from './columns';
+import { Details, exportedColumns, owedIn, owedTexts, plansOf, statementColumns } from './columns';
 
-const orders = { amount: amountOf, name: customerName };
+// Meters have different prices, so the sum of their units is only good for sorting.
+const orders = {
+  amount: (one: Statement) => owedIn([one]).reduce((sum, [, units]) => sum + units, 0),
+  cost: (one: Statement) => one.cost,
+  name: customerName,
+};
 
 // Unlike useReading, it doesn't fetch megabytes again whenever the tab comes back.
 function useStatements(path: string | null, latestEnd = Infinity) {
@@ -69,7 +74,8 @@ export function Statements({ workspace }: WorkspaceProperties): ReactElement {
     Date.parse(one.until) <= latestEnd && hasWords(q, [one.name, one.owner, plansOf(one)]);
   const matching = useMemo(() => (busy ? [] : (items ?? [])).filter(matches), [items, busy, q]);
   const [rows, sorting] = useSorted(matching, orders, '-amount');
-  const total = rows.reduce((sum, one) => sum + amountOf(one), 0);
+  const owed = useMemo(() => list(owedTexts(matching)), [matching]);
+  const unknown = rows.filter((one) => !one.lines).length;
   const open = rows.filter((one) => !one.final).length;
   return (
     <main className="customers" aria-busy={busy}>
@@ -101,7 +107,9 @@ export function Statements({ workspace }: WorkspaceProperties): ReactElement {
       )}
       {rows.length > 0 && (
         <p className="beneath" role="status">
-          {text.statementsTotal(rows.length, total)} {open > 0 && text.statementsOpen(open)}
+          {text.statementsTotal(rows.length, owed)}{' '}
+          {unknown > 0 && text.statementsUnknown(unknown)}{' '}
+          {open > 0 && text.statementsOpen(open)}
         </p>
       )}
       {(busy || rows.length > 0) && (
@@ -231,6 +239,7 @@ function StatementTable({ rows, step, sorting }: TableProperties): ReactElement 
         below={(one) => one.id === open && <Details of={one} />}
         sorting={sorting}
       />
+      <p className="muted small beneath">{text.statement.formula}</p>
       <More of={{ isWhole: rows && shown >= rows.length, more: () => setShown(shown + step) }} />
     </>
   );

@@ -148,6 +148,7 @@ export const text = {
   ),
   problemReload: t('Load again', 'Recargar'),
   problemRules: {
+    has_warnings: t('Nothing was saved.', 'No se ha guardado nada.'),
     last_administrator: t(
       'No other administrator key can replace this one. Create one first.',
       'Ninguna otra clave de administrador puede sustituir a esta. Antes hay que crear una.',
@@ -764,10 +765,22 @@ export const text = {
   // # Quotas, credits, accounts and allowed origins
   quotaPer: (window: string) => windows[window] ?? t(`per ${span(window)}`, `cada ${span(window)}`),
   quotaZone: t('Time zone', 'Zona horaria'),
+  quotaZoneHelp: t(
+    'Each period starts at midnight in this time zone.',
+    'Cada período empieza a medianoche en esta zona horaria.',
+  ),
+  // NaN is unlimited.
+  quotaOverage: (units: number) =>
+    units
+      ? t(`overage up to ${number(units)}`, `exceso de hasta ${number(units)}`)
+      : t('unlimited overage', 'exceso ilimitado'),
+  healthInOverage: t('In overage', 'Con exceso'),
   overdraft: t('Overdraft', 'Descubierto'),
   overdraftHelp: t(
-    'Units that each node may allow without asking. With 0, the limit is exact.',
-    'Unidades que cada nodo puede permitir sin consultar. Con 0, el límite es exacto.',
+    'For faster checks, each node may allow this many units before it reports them. With 0, the ' +
+      'limit is exact.',
+    'Para responder antes, cada nodo puede permitir estas unidades antes de notificarlas. Con 0, ' +
+      'el límite es exacto.',
   ),
   overdraftForm: t(
     'Enter a whole number or a percentage, such as 1%.',
@@ -2391,6 +2404,7 @@ export const text = {
     'Es una excepción permanente al plan. Los demás conservan su límite.',
   ),
   customerOne: t('Customer', 'Cliente'),
+  countUnits: (n: number) => t(count(n, 'unit', 'units'), count(n, 'unidad', 'unidades')),
   countCustomers: (n: number) =>
     t(count(n, 'customer', 'customers'), count(n, 'cliente', 'clientes')),
   customersFind: t('Search by name, owner or ID', 'Nombre, propietario o ID'),
@@ -2463,9 +2477,10 @@ export const text = {
   ),
   customerExists: t('A customer with this ID already exists.', 'Ya existe un cliente con este ID.'),
   customerExpiryHelp: t(
-    'After this day, all their keys are denied.',
-    'Después de ese día se deniegan todas sus claves.',
+    'For a trial, enter its last day. After that, all their keys are denied.',
+    'Para una prueba, indique su último día. Después se deniegan todas sus claves.',
   ),
+  customerAdvanced: t('Advanced: rate limits and caps', 'Avanzado: límites de frecuencia y topes'),
   customerBillingHelp: t(
     'Billing periods start on this day of the week, month or year.',
     'Los períodos empiezan ese día de la semana, del mes o del año.',
@@ -2613,6 +2628,16 @@ export const text = {
     t(`The period ends on ${time}.`, `El período termina el ${time}.`),
   planNext: (plan: string, time: string) =>
     t(`Moves to ${plan} on ${time}.`, `Pasa a ${plan} el ${time}.`),
+  trialEnd: t('End the trial', 'Terminar la prueba'),
+  trialEndHelp: t(
+    'The customer no longer expires, and a billing period starts on the billing date.',
+    'El cliente ya no caduca, y empieza un período en la fecha de facturación.',
+  ),
+  trialStays: (time: string) =>
+    t(
+      `The expiry stays, so all their keys are denied from ${time}.`,
+      `La caducidad se mantiene: se deniegan todas sus claves desde el ${time}.`,
+    ),
   planKeep: t('Keep the current plan', 'Mantener el plan actual'),
   planReplacesNext: t(
     'This replaces the scheduled change.',
@@ -2649,19 +2674,81 @@ export const text = {
   metersTitle: t('Meters', 'Medidores'),
   meterOne: t('Meter', 'Medidor'),
   metersHelp: t(
-    'One on each line: its name, then any scopes that count on it.',
-    'Uno por línea: su nombre y los permisos que cuentan en él.',
+    'A meter counts one thing that you sell, such as emails. Plans can limit each meter.',
+    'Un medidor cuenta algo que se vende, como correos. Los planes pueden limitar cada medidor.',
+  ),
+  meterAdd: t('Add a meter', 'Añadir un medidor'),
+  meterName: t('Name of the meter', 'Nombre del medidor'),
+  meterNameForm: t(
+    'Enter a new name that starts with a letter and has no spaces.',
+    'Escriba un nombre nuevo que empiece por una letra y no tenga espacios.',
+  ),
+  meterScopesHelp: t(
+    'A check that asks for one of these scopes counts its cost on this meter.',
+    'Una consulta que pide uno de estos permisos cuenta su coste en este medidor.',
   ),
   meterSettled: t('Balance updated', 'Saldo actualizado'),
   meterCap: t('Customer’s overage cap', 'Tope de exceso del cliente'),
-  namedTitle: t('Named limits', 'Límites con nombre'),
-  namedAdd: t('New limit', 'Nuevo límite'),
+  meterCapHelp: t(
+    'The customer can set this in the portal, to allow less overage than you do.',
+    'El cliente puede fijarlo en el portal para permitir menos exceso.',
+  ),
+  limitAdd: {
+    quota: t('Add a quota', 'Añadir una cuota'),
+    rate: t('Add a rate limit on a meter', 'Añadir un límite de frecuencia a un medidor'),
+  },
+  limitReset: t('Reset to the plan', 'Volver al plan'),
+  limitSize: t('How many', 'Cuántas'),
+  limitMeter: t('Of what', 'De qué'),
+  limitMeters: {
+    cost: t('Units', 'Unidades'),
+    checks: t('Requests, whatever they cost', 'Solicitudes, cuesten lo que cuesten'),
+  },
+  limitCostHelp: t(
+    'A request is one unit, unless you give it another cost. To sell other things, add meters to ' +
+      'the workspace.',
+    'Una solicitud es una unidad, salvo que tenga otro coste. Para vender otras cosas, añada ' +
+      'medidores al espacio de trabajo.',
+  ),
+  limitThen: t('Beyond that', 'Más allá'),
+  limitBeyond: {
+    deny: t('Deny', 'Denegar'),
+    some: t('Allow some overage', 'Permitir algo de exceso'),
+    unlimited: t('Allow unlimited overage', 'Permitir exceso ilimitado'),
+  },
+  limitOverageHelp: t(
+    'Statements show the overage, so that you can bill it.',
+    'Los extractos muestran el exceso para poder facturarlo.',
+  ),
+  limitCap: t('Up to how many more', 'Hasta cuántas más'),
+  limitCapHelp: t('After these, checks are denied.', 'Después se deniegan las consultas.'),
+  limitFormat: t(
+    'Overage needs it, and it is permanent, so upgrade your edges and verifiers first.',
+    'El exceso lo requiere y es permanente: actualice antes los nodos ligeros y los verificadores.',
+  ),
+  limitPer: t('Counted for', 'Se cuenta para'),
+  limitPers: {
+    customer: t('All keys of the customer', 'Todas las claves del cliente'),
+    key: t('Each key', 'Cada clave'),
+  },
+  limitExcept: t('Except checks on these meters', 'Excepto las consultas de estos medidores'),
+  limitName: t('Name of the limit', 'Nombre del límite'),
+  limitNameHelp: t(
+    'Responses and headers call the limit by this name.',
+    'Las respuestas y cabeceras usan este nombre para el límite.',
+  ),
+  advancedTitle: t('Advanced', 'Avanzado'),
+  warningsTitle: t('Before you save', 'Antes de guardar'),
+  warningsBack: t('Go back', 'Volver'),
+  warningsSave: t('Save anyway', 'Guardar de todos modos'),
   namedTaken: t('Another limit has this name.', 'Otro límite tiene este nombre.'),
-  namedKind: t('Kind', 'Tipo'),
   namedSize: t('Limit', 'Límite'),
-  namedPer: t('For each', 'Por cada'),
-  namedExcept: t('Except these meters', 'Excepto estos medidores'),
   namedOverage: t('Overage', 'Exceso'),
+  planAdvanced: t('Advanced: rate limits and scopes', 'Avanzado: límites de frecuencia y permisos'),
+  planScopesHelp: t(
+    'A check then passes only if both the key and the plan have its scope.',
+    'Una consulta solo se permite si la clave y el plan tienen su permiso.',
+  ),
   planCapsScopes: t('Allow only some scopes', 'Permitir solo algunos permisos'),
   portalStatements: {
     '': t('Only with meters or named limits', 'Solo con medidores o límites con nombre'),
@@ -2692,11 +2779,13 @@ export const text = {
     'New customers have only a current period.',
     'Los clientes nuevos solo tienen un período actual.',
   ),
-  statementsTotal: (n: number, units: number) =>
+  statementsTotal: (n: number, owed: string) =>
     t(
-      `${count(n, 'statement', 'statements')}, ${count(units, 'unit', 'units')} to bill.`,
-      `${count(n, 'extracto', 'extractos')}, ${count(units, 'unidad', 'unidades')} por facturar.`,
+      `${count(n, 'statement', 'statements')}, ${owed || 'no overage'} to bill.`,
+      `${count(n, 'extracto', 'extractos')}, ${owed || 'ningún exceso'} por facturar.`,
     ),
+  statementsUnknown: (n: number) =>
+    t(`Overage unknown: ${number(n)}.`, `Con exceso desconocido: ${number(n)}.`),
   statementsOpen: (n: number) =>
     t(`Not final yet: ${number(n)}.`, `Aún provisionales: ${number(n)}.`),
   statementPeriods: {
@@ -2704,28 +2793,41 @@ export const text = {
     current: t('Current period', 'Período actual'),
     day: t('Period of a date', 'Período de una fecha'),
   },
+  // Each follows a number.
+  statementParts: {
+    cost: t('used', 'usadas'),
+    fromPlan: t('included', 'incluidas'),
+    fromCredits: t('from credits', 'de créditos'),
+    overage: t('overage', 'de exceso'),
+    late: t('for earlier periods', 'de períodos anteriores'),
+  },
   statement: {
-    included: t('Included', 'Incluido'),
+    usage: t('Usage', 'Uso'),
+    nothing: t('No overage', 'Sin exceso'),
+    unknown: t('Unknown', 'Se desconoce'),
     amount: t('To bill', 'Por facturar'),
     allowed: t('Allowed checks', 'Consultas permitidas'),
     cost: t('Cost', 'Coste'),
+    used: t('Used', 'Usadas'),
     adjustments: t('Adjustments', 'Ajustes'),
     refunded: t('Refunded', 'Reembolsado'),
     credits: t('Credits added', 'Créditos añadidos'),
     excess: t('Overdraft', 'Descubierto'),
     split: t('How it was paid', 'Cómo se pagó'),
-    fromPlan: t('From the plan', 'Del plan'),
+    fromPlan: t('Included', 'Incluidas'),
     fromCredits: t('From credits', 'De créditos'),
-    overage: t('Beyond the quota', 'Exceso sobre la cuota'),
+    overage: t('Overage', 'Exceso'),
     others: t('Other plans', 'Otros planes'),
     direct: t('Direct charges', 'Cargos directos'),
     formula: t(
-      '“To bill” is the cost plus adjustments, less the units from credits.',
-      '«Por facturar» es el coste más los ajustes, menos lo pagado con créditos.',
+      '“To bill” is the overage, with corrections to earlier periods. Add the plan’s fee. If you ' +
+        'charge for every unit instead, also bill the included ones.',
+      '«Por facturar» es el exceso, con los ajustes de períodos anteriores. Añada el precio del ' +
+        'plan. Si en cambio cobra cada unidad, facture también las incluidas.',
     ),
     unsplit: t(
-      '“To bill” includes any units paid from credits in this period.',
-      '«Por facturar» incluye lo pagado con créditos en este período.',
+      'Below format 6, a ledger doesn’t record how units were paid.',
+      'Antes del formato 6, el registro no guarda cómo se pagaron las unidades.',
     ),
     suspended: t('Customer suspended', 'Cliente suspendido'),
     expired: t('Customer expired', 'Cliente caducado'),
@@ -2754,8 +2856,10 @@ export const text = {
     'Aún no hay planes. Se crean en los ajustes.',
   ),
   plansHelp: t(
-    'A plan gives each customer or key on it the same quota and rate limit.',
-    'Un plan da la misma cuota y el mismo límite de frecuencia a cada cliente o clave.',
+    'A plan gives each customer on it the same limits. For a trial, create a small plan, and ' +
+      'give its customers an expiry date.',
+    'Un plan da los mismos límites a cada cliente. Para una prueba, cree un plan pequeño y dé a ' +
+      'sus clientes una fecha de caducidad.',
   ),
   planNew: t('New plan', 'Nuevo plan'),
   planCreate: t('Create plan', 'Crear plan'),
@@ -2803,7 +2907,14 @@ export const text = {
   ),
   rateWindow: t('Counted per', 'Se cuenta por'),
   quotaStarts: t('Starts on', 'Empieza el'),
-  quotaYearHelp: t('Month and day, such as 03-17', 'Mes y día, como 03-17'),
+  quotaStartsHelp: t(
+    'A customer’s billing date replaces this day.',
+    'La fecha de facturación del cliente sustituye a este día.',
+  ),
+  quotaYearHelp: t(
+    'Enter the month and day, such as 03-17 for March 17.',
+    'Escriba el mes y el día, como 03-17 para el 17 de marzo.',
+  ),
   quotaDayOfMonth: (day: string) => t(`day ${day}`, `día ${day}`),
   quotaFrom: (unit: string, start: string) =>
     t(
@@ -3714,8 +3825,8 @@ export const text = {
       ['webhook está fallando', 'webhooks están fallando'],
     ),
     customersNear: t(
-      ['customer is at 80% of quota or more', 'customers are at 80% of quota or more'],
-      ['cliente al 80 % de su cuota o más', 'clientes al 80 % de su cuota o más'],
+      ['customer is in overage or at 80% of quota', 'customers are in overage or at 80% of quota'],
+      ['cliente con exceso o al 80 % de su cuota', 'clientes con exceso o al 80 % de su cuota'],
     ),
     keysNear: t(
       ['key is at 80% of quota or more', 'keys are at 80% of quota or more'],

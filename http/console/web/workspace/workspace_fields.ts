@@ -14,11 +14,18 @@ export interface EnvironmentFields {
   isNew?: boolean;
 }
 
+export interface MeterFields {
+  name: string;
+  scopes: string[];
+  // Set until the meter is saved. After that its name is fixed, because programs send it.
+  newId?: number;
+}
+
 export interface WorkspaceFields {
   name: string;
   environments: EnvironmentFields[];
   scopes: string;
-  meters: string;
+  meters: MeterFields[];
   emptyScopes: 'none' | 'all';
   onStale: 'deny' | 'serve';
   staleFor: string;
@@ -45,9 +52,10 @@ export function formOf(of: Workspace): WorkspaceFields {
       limit: rateLimit?.window === '1m' ? String(rateLimit.limit) : '',
     })),
     scopes: of.scopes.map((one) => `${one.name} ${one.description ?? ''}`.trim()).join('\n'),
-    meters: Object.entries(of.meters ?? {})
-      .map(([name, { scopes }]) => [name, ...(scopes ?? [])].join(' '))
-      .join('\n'),
+    meters: Object.entries(of.meters ?? {}).map(([name, { scopes }]) => ({
+      name,
+      scopes: scopes ?? [],
+    })),
     emptyScopes: of.emptyScopes,
     onStale: of.onStale,
     staleFor: of.staleFor ?? '',
@@ -83,11 +91,8 @@ function scopesOf(entered: string): Scope[] {
     });
 }
 
-function metersIn(entered: string): object {
-  const lines = scopesOf(entered.replaceAll(',', ' '));
-  const meters = lines.map(({ name, description }) => [name, { scopes: description?.split(' ') }]);
-  return Object.fromEntries(meters);
-}
+const metersIn = (meters: MeterFields[]): object =>
+  Object.fromEntries(meters.map(({ name, scopes }) => [name, scopes.length ? { scopes } : {}]));
 
 // A limit that is not of a minute stays as it is until somebody enters another.
 function environmentsOf(form: WorkspaceFields, item: Workspace): object[] {

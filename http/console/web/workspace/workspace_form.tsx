@@ -3,18 +3,17 @@
 import { useState, type FormEvent, type ReactElement } from 'react';
 import { customersFormat } from '../customers/record';
 import type { Field } from '../form';
-import { CodeField } from '../parts/code_field';
 import { Segments, TextField, Tick } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
 import { Trouble } from '../parts/trouble';
 import { usePlans } from '../plans/known_plans';
-import { metersFormat } from '../plans/named_limits';
 import { useWriting } from '../reading';
 import { announce } from '../store';
 import { text } from '../text';
 import type { Workspace } from '../types';
 import { Environments } from './environments';
+import { Meters } from './meters';
 import { arePlaces, tokenFromFormat } from './token_places';
 import { formOf, isJson, patchOf, type WorkspaceFields } from './workspace_fields';
 
@@ -34,7 +33,8 @@ export function WorkspaceForm({ item, mayChange, onSaved }: Properties): ReactEl
   const isBodyWrong = form.shape === 'own' && !isJson(form.body);
 
   const save = async (): Promise<void> => {
-    const options = { method: 'PATCH', body: patch, revision: item.revision } as const;
+    const asksFirst = 'meters' in patch;
+    const options = { method: 'PATCH', body: patch, revision: item.revision, asksFirst } as const;
     if (!(await write(`workspaces/${item.slug}`, options))) return;
     announce(text.workspacesSaved(form.name));
     onSaved();
@@ -79,15 +79,8 @@ export function WorkspaceForm({ item, mayChange, onSaved }: Properties): ReactEl
             ]}
             onChange={(emptyScopes) => change({ emptyScopes })}
           />
-          <CodeField
-            label={text.metersTitle}
-            help={text.metersHelp}
-            rows={4}
-            value={form.meters}
-            onChange={(meters) => change({ meters })}
-          />
-          {!old.meters && form.meters && <FormatNote needs={metersFormat} />}
         </section>
+        <Meters item={item} {...field} />
         <section className="stack">
           <Segments
             legend={text.workspacesErrors}
