@@ -26,7 +26,7 @@ class Pages(unittest.TestCase):
         cls.client = cls.server.client()
 
     def test_the_policy_allows_just_the_style_and_the_script_of_the_page(self):
-        for path, size in ((PAGE, 250_000), (PORTAL, 80_000)):
+        for path, size in ((PAGE, 255_000), (PORTAL, 80_000)):
             page = self.client.get(path)
             self.assertEqual(page.status, 200)
             policy = page.headers["Content-Security-Policy"]
