@@ -273,7 +273,8 @@ MeterUse CustomerMeters::take(std::string_view name, std::uint64_t units, Timest
             meter.balance.credits -= cover.by_credits;
             if (ended) add_to_count(*ended, units - cover.by_credits);
             if (is_current) add_to_count(count.from_credits, cover.by_credits);
-            // Only late overage can fit into the room, which then closes it, as in pay().
+            // A former limit can leave overage although the present one has room. As in pay(), that
+            // room closes the overage without paying it, and only the rest stays open.
             const std::uint64_t unpaid = less_or_zero(units - cover.by_credits, room);
             if (is_current) add_to_count(count.overage, std::min(units - cover.total(), unpaid));
         }

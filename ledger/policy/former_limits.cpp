@@ -67,7 +67,8 @@ std::optional<LateUnits> FormerLimits::take(std::string_view meter, std::uint64_
     for (auto limit = limits.rbegin(); limit != limits.rend() && room < units; ++limit) {
         const QuotaLimit& quota = **limit;
         const Timestamp end = window_end_at(quota, time);
-        // The balance saves a reading, which matters after an edit of a large plan.
+        // Where the balance has the count, no history is read. After an edit of a plan with many
+        // customers, the next report would otherwise have to read that of each.
         const std::uint64_t used =
             has_same_windows(quota, present) && end <= horizon
                 ? counted

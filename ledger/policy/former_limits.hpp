@@ -42,9 +42,9 @@ public:
         const std::optional<QuotaLimit>& quota = terms_at(time)->quota;
         return quota ? &*quota : nullptr;
     }
-    // Takes room for units of that time. It returns nothing if the meter's main quota has been
-    // `present` all along. `counted` is what the balance holds against `present` in the window of
-    // that time.
+    // Takes room for units of that time. `present` is the meter's main quota now, and `counted` is
+    // what the balance holds against it in the window of that time. Returns nothing if that quota
+    // hasn't changed since, so that the ordinary rule applies.
     std::optional<LateUnits> take(std::string_view meter, std::uint64_t units, Timestamp time,
                                   const QuotaLimit& present, std::uint64_t counted);
 

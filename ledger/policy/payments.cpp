@@ -83,7 +83,8 @@ std::vector<UnitChange> merge_changes(std::span<const UnitChange> changes,
     for (std::size_t i = 0; i < changes.size(); ++i) {
         const auto& [units, first, is_part, has_split] = changes[i];
         Timestamp start = units.used_at;
-        // Merged with older ones, a part would pay all of its own lot, and too few of theirs.
+        // A change concerns the newest units up to its time. If a payment of 3 of a lot's 10 units
+        // were merged with that of 20 older ones, it would pay all 10, and only 13 of the older.
         if (i >= single_changes_max && !is_part)
             start = std::max<Timestamp>(floor<std::chrono::days>(start),
                                         *std::prev(starts.upper_bound(start)));

@@ -175,7 +175,8 @@ void Settlement::take(const Lot& lot) {
     changes_.push_back(std::move(refund));
 }
 
-// Takes a lot of the current window off the balance, and returns how many of its units that had.
+// Subtracts refunded units of the current window from the balance. Returns how many it could
+// subtract, which is fewer if the quota never counted them.
 std::uint64_t Settlement::uncount(const Lot& lot) {
     if (lot.paid == Paid::credits) {
         const std::uint64_t spent = std::min(lot.units, credits_spent_of(use_));

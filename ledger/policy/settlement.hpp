@@ -70,8 +70,8 @@ public:
     const KeyUse& use() const { return use_; }
     // The refunded units from before the billing period.
     std::uint64_t refunded_late() const { return refunded_late_; }
-    // States the balance unless `events` leave it anyway, as `replayed`, and appends the other
-    // rows.
+    // Appends the remaining rows. `replayed` is the balance that nodes will compute from `events`.
+    // If that differs from use(), it also appends an event that states the balance.
     void append_to(std::vector<Draft>& events, const KeyUse& replayed, bool new_windows = false);
 
 private:

@@ -266,6 +266,24 @@ TEST_CASE("a receipt returns no credits that were spent before its check", "[fig
     story.shows({{story.credits(), "0"}, {story.line(0, "free", "fromCredits"), "90"}});
 }
 
+TEST_CASE("after a downgrade, a receipt frees only room in the lower limit", "[figures]") {
+    const auto [limit, credits, from_plan, overage] =
+        GENERATE(table<std::int64_t, std::string, std::string, std::string>(
+            {{400, "100", "160", "0"}, {230, "0", "30", "30"}, {150, "0", "0", "60"}}));
+    EitherKind story(GENERATE(false, true));
+    story.monthly("free", limit);
+    story.monthly("pro", 1000).choose("pro");
+    story.units(Act::credit, 100);
+    story.units(Act::check, 300);
+    story.units(Act::charge, 200).choose("free");
+    story.units(Act::charge, 160);
+    story.units(Act::take_back, 0);
+    story.shows({{story.credits(), credits},
+                 {story.line(0, "pro", "fromPlan"), "200"},
+                 {story.line(0, "free", "fromPlan"), from_plan},
+                 {story.line(0, "free", "overage"), overage}});
+}
+
 TEST_CASE("a statement sets prepaid units apart", "[figures]") {
     Story story = with_credits(100, Every::month);
     story.on(February / 10).then(Act::check, ann_live, 400).on(March / 1);
