@@ -70,7 +70,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"http/door", {"wire", "requests", "responses", "verify"}},
     {"http/notices", {"wire", "client", "json", "requests", "door"}},
     {"http/text", {"json"}},
-    {"http/calls", {"client", "text"}},
+    {"http/calls", {"wire", "client", "text"}},
     {"http/reports", {"json", "text", "calls"}},
     {"http/import", {"client", "json", "responses", "text", "calls", "api/keys"}},
     {"http/jobs",

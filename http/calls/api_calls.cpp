@@ -2,7 +2,6 @@
 
 #include "http/calls/page_fetcher.hpp"
 #include "http/client/reply_reader.hpp"
-#include "http/responses/messages.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/values/format_move.hpp"
@@ -58,7 +57,7 @@ HttpAnswer ApiCalls::ask(const HttpCall& call) {
     if (const auto format = decimal_number(answer.header(format_moved_header)))
         warn(format_moved_text(*format));
     for (const auto& [name, value] : answer.headers) {
-        if (!equal_ignoring_case(name, warning_header)) continue;
+        if (!equal_ignoring_case(name, "X-Keyledger-Warning")) continue;
         const std::string text = value.substr(value.find(' ') + 1);  // without the code
         if (said_.insert(text).second) warn("warning: " + text);
     }

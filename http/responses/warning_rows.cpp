@@ -9,7 +9,7 @@ namespace {
 // clang-format off
 constexpr auto warning_rows = std::to_array<WarningRow>({
     {WarningKind::limit_raised, "limit_raised",
-     {"Raising the limit of `{0}` from {1} to {2} pays overage of the current window for good. "
+     {"Raising the limit of `{0}` from {1} to {2} permanently pays the current window's overage. "
       "Lowering the limit again doesn't put it back on the bill.",
       "Subir el límite de `{0}` de {1} a {2} cubre de forma definitiva el exceso del período "
       "actual. Aunque vuelva a bajar el límite, ya no se facturará."}},
