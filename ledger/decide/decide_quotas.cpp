@@ -9,12 +9,6 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-Draft on_uses_stream(const KeyState& key, EventBody body) {
-    return {.workspace = key.workspace,
-            .stream = {.kind = StreamKind::uses, .key = {}},
-            .body = std::move(body)};
-}
-
 // A node that has stopped, or has started again since, would never give back what it got.
 bool is_running(const LedgerView& state, const LeaseTag& holder) {
     const auto run = state.ledger_state().open_run(holder.node);
@@ -40,9 +34,9 @@ void return_beside(Decision& decision, const Circumstances& given, const KeyStat
                             .until = given.now + other.lasts,
                             .window = other.window,
                             .key_revision = other.key_revision};
-    decision.events.push_back(on_uses_stream(key, whole));
-    decision.events.push_back(on_uses_stream(key, lost));
-    decision.events.push_back(on_uses_stream(key, again));
+    decision.events.push_back(on_uses_stream(key.workspace, whole));
+    decision.events.push_back(on_uses_stream(key.workspace, lost));
+    decision.events.push_back(on_uses_stream(key.workspace, again));
 }
 
 }  // namespace
@@ -72,12 +66,13 @@ Result<Decision> decision_on(const Circumstances& given, const LeaseQuota& comma
     if (quota->window) until = std::min(until, window_end(given.now, *quota->window));
     if (quota->is_calendar()) until = std::min(until, Timestamp(Duration(window)));
     Decision decision;
-    decision.events.push_back(on_uses_stream(*key, QuotaLeased{.of_key = key->id,
-                                                               .holder = command.holder,
-                                                               .units = units,
-                                                               .until = until,
-                                                               .window = window,
-                                                               .key_revision = key->revision}));
+    decision.events.push_back(
+        on_uses_stream(key->workspace, QuotaLeased{.of_key = key->id,
+                                                   .holder = command.holder,
+                                                   .units = units,
+                                                   .until = until,
+                                                   .window = window,
+                                                   .key_revision = key->revision}));
     return decision;
 }
 
@@ -97,10 +92,10 @@ Result<Decision> decision_on(const Circumstances& given, const ReturnQuota& comm
                              !is_window_over(*key->quota(), held->window, given.now);
     Decision decision;
     decision.events.push_back(
-        on_uses_stream(*key, QuotaReturned{.of_key = key->id,
-                                           .holder = command.holder,
-                                           .units = same_window ? held->units - spent : 0,
-                                           .spent = spent}));
+        on_uses_stream(key->workspace, QuotaReturned{.of_key = key->id,
+                                                     .holder = command.holder,
+                                                     .units = same_window ? held->units - spent : 0,
+                                                     .spent = spent}));
     return decision;
 }
 
@@ -128,7 +123,7 @@ Result<Decision> decision_on(const Circumstances& given, const ReclaimQuota& com
         if (has_other) {
             return_beside(decision, given, *key, lost, *held);
         } else {
-            decision.events.push_back(on_uses_stream(*key, lost));
+            decision.events.push_back(on_uses_stream(key->workspace, lost));
             evolve(leases, lost);
         }
     }

@@ -190,9 +190,7 @@ Result<Decision> decision_on(const Circumstances& given, const RecordEdgeUses& c
             skips_reports ? progress.last_counted : std::max(header.from, run->started);
         decision.events.push_back(report_gap(given, header, from, until));
     }
-    decision.events.push_back({.workspace = std::string(system_slug),
-                               .stream = {.kind = StreamKind::uses, .key = {}},
-                               .body = UsageReported{{header}}});
+    decision.events.push_back(on_uses_stream(system_slug, UsageReported{{header}}));
     return decision;
 }
 

@@ -94,9 +94,7 @@ Draft sign_in_use(const Circumstances& given, const KeyState& identity, std::siz
     row.first = row.last = given.now;
     row.total = before.total + 1;
     row.prev_seq = changes > 0 ? given.state.next_seq() + changes - 1 : before.last_seq;
-    return {.workspace = std::string(system_slug),
-            .stream = {.kind = StreamKind::uses, .key = {}},
-            .body = KeysUsed{.flush = {}, .rows = {row}}};
+    return on_uses_stream(system_slug, KeysUsed{.flush = {}, .rows = {row}});
 }
 
 }  // namespace

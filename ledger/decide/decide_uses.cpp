@@ -17,12 +17,6 @@ constexpr std::size_t row_fixed_bytes = 176;  // without its texts, with their p
 constexpr std::size_t environment_bytes_max = 64;
 constexpr std::size_t rows_of_event_max = use_rows_bytes_max / row_fixed_bytes;
 
-Draft on_uses_stream(KeysUsed used) {
-    return {.workspace = std::string(system_slug),
-            .stream = {.kind = StreamKind::uses, .key = {}},
-            .body = std::move(used)};
-}
-
 // Rows that speak of the same key keep together: one event holds all of them, or, where they are
 // too many, several that follow each other.
 std::size_t key_rows(std::span<const UseRow> rows, std::size_t first) {
@@ -153,7 +147,7 @@ Result<Decision> decision_on(const Circumstances& given, const UseKey& command) 
     KeysUsed used;
     used.rows.push_back(row_of(given, command, *asked));
     add_account_part(given, key, used.rows);
-    decision.events.push_back(on_uses_stream(std::move(used)));
+    decision.events.push_back(on_uses_stream(system_slug, std::move(used)));
     return decision;
 }
 
@@ -206,7 +200,7 @@ Result<Decision> decision_on(const Circumstances& given, const RecordUses& comma
     KeysUsed used{.flush = flush, .rows = {}};
     std::size_t used_bytes = 0;
     const auto end_event = [&] {
-        decision.events.push_back(on_uses_stream(std::move(used)));
+        decision.events.push_back(on_uses_stream(system_slug, std::move(used)));
         used = {.flush = flush, .rows = {}};
         used_bytes = 0;
     };
@@ -241,7 +235,7 @@ Result<Decision> decision_on(const Circumstances& given, const RecordUses& comma
             used_bytes += bytes;
         }
     }
-    if (!used.rows.empty()) decision.events.push_back(on_uses_stream(std::move(used)));
+    if (!used.rows.empty()) decision.events.push_back(on_uses_stream(system_slug, std::move(used)));
     if (charges) charge_flush(given, decision.events);
     return decision;
 }

@@ -76,6 +76,11 @@ bool is_blocked(const KeyState& key) {
     return key.revoked_at || key.suspended_at;
 }
 
+// Whether the ancestor may hold the credential of `key`, which may be null.
+bool is_descendant(const LedgerView& state, const KeyState* key, const KeyState& ancestor) {
+    return key && descends_from(state, *key, ancestor.id, Invitations::followed);
+}
+
 // An invitation overrides a role only if its inviter has that role's scopes.
 bool overrides_role(const LedgerView& state, const KeyState& invitation, const RoleRule* role) {
     if (!role || !first_lacking(inviter_of(state, invitation).scopes, role->scopes)) return true;
@@ -88,8 +93,7 @@ bool readmits(const LedgerView& state, const KeyState& invitation, const KeyStat
     if (!is_blocked(person)) return true;
     const Author inviter = inviter_of(state, invitation), blocker = blocker_of(state, person);
     return inviter.seq > blocker.seq && !first_lacking(inviter.scopes, blocker.scopes) &&
-           (is_same_author(inviter, blocker) ||
-            !descends_from(state, invitation, person.id, Invitations::followed));
+           (is_same_author(inviter, blocker) || !is_descendant(state, &invitation, person));
 }
 
 // An expired invitation must not give way to a stronger role. Anybody may tidy it away, but that
@@ -147,24 +151,21 @@ bool gives_more(const RoleRule* role, const KeyState& invited) {
 bool strengthens_block(const Circumstances& given, const KeyState& suspended) {
     if (!given.authority || suspended.origin != Origin::person) return false;
     const Author blocker = blocker_of(given.state, suspended);
-    const auto descends = [&](const KeyState* key) {
-        return key && descends_from(given.state, *key, suspended.id, Invitations::followed);
-    };
+    const KeyState* caller = given.state.key(given.authority->admin_key());
     return first_lacking(blocker.scopes, given.authority->scopes) ||
-           (descends(blocker.key) && !descends(given.state.key(given.authority->admin_key())));
+           (is_descendant(given.state, blocker.key, suspended) &&
+            !is_descendant(given.state, caller, suspended));
 }
 
 Result<void> require_independent_caller(const Circumstances& given, const KeyState& blocked) {
     if (!given.authority || blocked.workspace != system_slug || !is_blocked(blocked)) return {};
-    const auto descends = [&](const KeyState* key) {
-        return key && descends_from(given.state, *key, blocked.id, Invitations::followed);
-    };
-    if (!descends(given.state.key(given.authority->admin_key()))) return {};
+    const KeyId caller = given.authority->admin_key();
+    if (!is_descendant(given.state, given.state.key(caller), blocked)) return {};
     // A founder may have invited everybody, so whoever imposed a block can always lift it.
     const KeyState* blocker = blocker_of(given.state, blocked).key;
-    if (blocker && blocker->id == given.authority->admin_key()) return {};
+    if (blocker && blocker->id == caller) return {};
     // All admin keys may descend from the root key, and must be able to undo its suspension.
-    if (blocked.has_token() && descends(blocker)) return {};
+    if (blocked.has_token() && is_descendant(given.state, blocker, blocked)) return {};
     return Rejection{Refusal::caller_descends, "", {to_text(blocked.id)}};
 }
 
@@ -228,15 +229,14 @@ bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& ss
     if (known && !is_unclaimed_invitation(*known) && !has_ended(*known, given.now)) return false;
     if (command.lacks_userinfo && command.email.empty()) {
         // Any invitation may be theirs, and may block them or replace their role.
-        bool has_invitations = has_erased_invitations(given.state);
+        if (has_erased_invitations(given.state)) return true;
         std::vector<KeyState> invitations;
         given.state.each_person(std::string(invitation_metadata),
                                 [&](const KeyState& key) { invitations.push_back(key); });
         const RoleRule* role = command.role ? &sso.roles.at(*command.role) : nullptr;
-        for (const KeyState& one : invitations)
-            has_invitations =
-                has_invitations || !one.revoked_at || withholds_role(given, one, role);
-        return has_invitations;
+        return std::ranges::any_of(invitations, [&](const KeyState& one) {
+            return !one.revoked_at || withholds_role(given, one, role);
+        });
     }
     SignInPerson possible = command;
     const auto differs = [&] {

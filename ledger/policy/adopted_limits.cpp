@@ -1,7 +1,6 @@
 #include "ledger/policy/adopted_limits.hpp"
 
 #include "ledger/policy/key_change.hpp"
-#include "ledger/policy/spending.hpp"
 #include "ledger/rules/restrictions.hpp"
 
 #include <algorithm>

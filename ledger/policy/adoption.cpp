@@ -259,22 +259,16 @@ private:
         if (!quota) return;
         // What keys have used within their own limits costs no credits.
         const QuotaBalance held = quota_balance(*quota, use, given_.now);
-        UseRow row;
+        UseRow row = opening_row(given_, customer_.id, decision_.events.size() - 1);
         row.cost = static_cast<std::uint64_t>(std::min(spent, held.remaining - held.credits) -
                                               std::min<std::int64_t>(credits, 0));
         if (row.cost == 0) return;
-        row.key = customer_.id;
-        row.secret_version = 1;
-        row.first = row.last = given_.now;
-        row.total = use.total + 1;
-        row.prev_seq = given_.state.next_seq() + decision_.events.size() - 1;
+        row.total += use.total;  // the account may be older than this decision
         if (quota->is_calendar()) row.window = current_window(given_, *quota, use.quota_window);
         evolve(use, row, &*quota, row.prev_seq + 1);
         row.balance = quota_balance(*quota, use, given_.now);
-        decision_.events.push_back({.workspace = std::string(system_slug),
-                                    .stream = {.kind = StreamKind::uses, .key = {}},
-                                    .body = KeysUsed{.flush = {}, .rows = {std::move(row)}},
-                                    .request_prefix = carried_request_prefix});
+        decision_.events.push_back(on_uses_stream(system_slug, KeysUsed{{}, {std::move(row)}}));
+        decision_.events.back().request_prefix = carried_request_prefix;
     }
 
     // What the keys' credits have paid must not be billed again.

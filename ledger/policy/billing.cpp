@@ -74,8 +74,7 @@ void append_bills(const Circumstances& given, const KeyId& payer, std::vector<Us
         if (i % bills_of_event_max == 0 || meter_bytes > meter_bytes_max) {
             meter_bytes = bytes;
             chain = row_after_drafts(given, payer, events);
-            events.push_back(
-                {std::string(system_slug), {.kind = StreamKind::uses, .key = {}}, KeysUsed{}});
+            events.push_back(on_uses_stream(system_slug, KeysUsed{}));
         }
         UseRow& row = std::get<KeysUsed>(events.back().body).rows.emplace_back(std::move(rows[i]));
         row.key = payer;

@@ -17,6 +17,13 @@ Result<void> require_format(const Circumstances& given, std::uint32_t format, st
     return {};
 }
 
+Result<void> at_item(Result<void> result, std::size_t item, const std::string& field) {
+    if (result) return result;
+    Rejection rejection = result.error();
+    rejection.pointer.insert(0, "/items/" + std::to_string(item) + field);
+    return rejection;
+}
+
 Result<const WorkspaceDocument*> workspace_of(const Circumstances& given, const std::string& slug) {
     const WorkspaceState* workspace = given.state.workspace(slug);
     if (!workspace) return Rejection{Refusal::workspace_not_found, "", {slug}};

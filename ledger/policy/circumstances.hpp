@@ -23,6 +23,10 @@ inline Draft on_ledger_stream(EventBody body) {
             .body = std::move(body)};
 }
 
+inline Draft on_uses_stream(std::string_view workspace, EventBody body) {
+    return {std::string(workspace), {.kind = StreamKind::uses, .key = {}}, std::move(body)};
+}
+
 inline Draft on_key_stream(const KeyState& key, EventBody body) {
     return {.workspace = key.workspace,
             .stream = {.kind = StreamKind::key, .key = key.id},
@@ -37,6 +41,9 @@ inline Draft on_new_key_stream(std::string workspace, KeyCreated created) {
 // Refuses an event of a format that some node can't read yet. `field` is what needs it.
 Result<void> require_format(const Circumstances& given, std::uint32_t format,
                             std::string field = "");
+
+// Makes a refusal blame that item of an import, or its member `field`.
+Result<void> at_item(Result<void> result, std::size_t item, const std::string& field = "");
 
 // The workspace that a command names.
 Result<const WorkspaceDocument*> workspace_of(const Circumstances& given, const std::string& slug);

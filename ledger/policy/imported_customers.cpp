@@ -6,71 +6,48 @@
 #include "ledger/policy/opening_balance.hpp"
 #include "ledger/policy/terms.hpp"
 
-#include <utility>
-
 namespace keyledger { inline namespace ledger {
 namespace {
 
-class CustomerImporter {
-public:
-    CustomerImporter(const Circumstances& given, const std::string& slug,
-                     std::vector<Draft>& events)
-        : given_(given), workspace_(given.state.workspace(slug)->document), events_(events) {}
+Result<KeySettings> with_imported_terms(const Circumstances& given, const std::string& slug,
+                                        const KeySettings& before, const KeySettings& brought) {
+    KeySettings after = before;
+    assign_settings(after, stated(brought), difference({}, brought).changed);
+    if (!after.plan.empty() && !plans_of(given, slug).find_live(after.plan))
+        return Rejection{Refusal::unknown_plan, "/plan", {after.plan}};
+    TRY(settle_terms(given, slug, before, after));
+    return after;
+}
 
-    Result<void> add(const std::string& owner, const ImportedCustomer& brought) {
-        const std::string& slug = workspace_.slug;
-        if (slug == system_slug) return Rejection{Refusal::workspace_reserved};
-        if (owner.empty()) return Rejection{Refusal::customer_required};
-        TRY(require_format(given_, membership_format));
-        if (const KeyState* customer = given_.state.customer(slug, owner)) {
-            if (customer->is_closed()) return Rejection{Refusal::account_closed};
-            return require_same(customer->settings, brought);
-        }
-        if (const auto made = made_.find(owner); made != made_.end())
-            return require_same(made->second, brought);
-        const auto is_in_use = [](const KeyState& key) {
-            return !key.revoked_at && !key.is_closed();
-        };
-        if (given_.state.any_key_of_owner(slug, owner, is_in_use))
-            return Rejection{Refusal::customer_differs};
-        const KeySettings first{
-            .owner = owner, .plan = workspace_.default_plan, .customer_since = given_.now};
-        const KeySettings& settings = made_[owner] = TRY(with_terms(first, brought));
-        const std::size_t created = events_.size();
-        events_.push_back(
-            on_new_key_stream(slug, new_account(given_, workspace_, settings, created)));
-        ids_[owner] = events_.back().stream.key;
-        return open_imported_balance(given_, created, settings, brought.remaining, brought.used,
-                                     events_);
-    }
-
-    std::map<std::string, KeyId> take_ids() { return std::move(ids_); }
-
-private:
-    Result<KeySettings> with_terms(const KeySettings& before,
-                                   const ImportedCustomer& brought) const {
-        KeySettings after = before;
-        assign_settings(after, stated(brought.settings), difference({}, brought.settings).changed);
-        if (!after.plan.empty() && !plans_of(given_, workspace_.slug).find_live(after.plan))
-            return Rejection{Refusal::unknown_plan, "/plan", {after.plan}};
-        TRY(settle_terms(given_, workspace_.slug, before, after));
-        return after;
-    }
-
-    Result<void> require_same(const KeySettings& known, const ImportedCustomer& brought) const {
+// `made` has the settings of the customers that this import has created so far, by owner.
+Result<void> import_customer(const Circumstances& given, const std::string& slug,
+                             const std::string& owner, const ImportedCustomer& brought,
+                             std::map<std::string, KeySettings>& made, std::vector<Draft>& events) {
+    if (slug == system_slug) return Rejection{Refusal::workspace_reserved};
+    if (owner.empty()) return Rejection{Refusal::customer_required};
+    TRY(require_format(given, membership_format));
+    const KeyState* customer = given.state.customer(slug, owner);
+    if (customer && customer->is_closed()) return Rejection{Refusal::account_closed};
+    if (customer || made.contains(owner)) {
         constexpr std::uint32_t terms =
             limit_settings | named_limit_settings | bit_of(Setting::expires_at);
-        const KeySettings wanted = TRY(with_terms(known, brought));
+        const KeySettings& known = customer ? customer->settings : made.at(owner);
+        const KeySettings wanted = TRY(with_imported_terms(given, slug, known, brought.settings));
         if (difference(known, wanted, terms).changed == 0) return {};
         return Rejection{Refusal::customer_differs};
     }
-
-    const Circumstances& given_;
-    const WorkspaceDocument& workspace_;
-    std::vector<Draft>& events_;
-    std::map<std::string, KeySettings> made_;
-    std::map<std::string, KeyId> ids_;
-};
+    const auto is_in_use = [](const KeyState& key) { return !key.revoked_at && !key.is_closed(); };
+    if (given.state.any_key_of_owner(slug, owner, is_in_use))
+        return Rejection{Refusal::customer_differs};
+    const WorkspaceDocument& workspace = given.state.workspace(slug)->document;
+    const KeySettings first{
+        .owner = owner, .plan = workspace.default_plan, .customer_since = given.now};
+    const KeySettings& settings = made[owner] =
+        TRY(with_imported_terms(given, slug, first, brought.settings));
+    const std::size_t created = events.size();
+    events.push_back(on_new_key_stream(slug, new_account(given, workspace, settings, created)));
+    return open_imported_balance(given, created, settings, brought.remaining, brought.used, events);
+}
 
 // The only accounts that an import creates are customers.
 bool is_created_for_customer(const LedgerView& state, const KeyCreated& created) {
@@ -84,16 +61,16 @@ bool is_created_for_customer(const LedgerView& state, const KeyCreated& created)
 Result<std::map<std::string, KeyId>> create_imported_customers(const Circumstances& given,
                                                                const ImportKeys& command,
                                                                std::vector<Draft>& events) {
-    CustomerImporter importer(given, command.workspace, events);
+    std::map<std::string, KeySettings> made;
+    std::map<std::string, KeyId> ids;
     for (const ImportedCustomer& brought : command.customers) {
-        const Result<void> added =
-            importer.add(tidied(command.keys.at(brought.item).settings.owner), brought);
-        if (added) continue;
-        Rejection rejection = added.error();
-        rejection.pointer.insert(0, "/items/" + std::to_string(brought.item) + "/customer");
-        return rejection;
+        const std::string owner = tidied(command.keys.at(brought.item).settings.owner);
+        const std::size_t created = events.size();
+        TRY(at_item(import_customer(given, command.workspace, owner, brought, made, events),
+                    brought.item, "/customer"));
+        if (events.size() > created) ids[owner] = events[created].stream.key;
     }
-    return importer.take_ids();
+    return ids;
 }
 
 ImportPreview preview_of_import(const LedgerView& state, std::span<const Draft> events) {

@@ -4,13 +4,6 @@
 
 namespace keyledger { inline namespace ledger {
 
-namespace {
-
-// "expiresAt": "90d" counts from when the request was read, a moment before the token's creation.
-constexpr Duration latest_expiry_slack = std::chrono::seconds(1);
-
-}  // namespace
-
 Timestamp token_created_at(const KeyState& key) {
     return token_rotated_at(key).value_or(key.created_at);
 }
@@ -27,6 +20,8 @@ Result<std::optional<Timestamp>> bounded_expiry(const WorkspaceDocument& workspa
 
 std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, const KeyState& key,
                                         Timestamp now) {
+    // "expiresAt": "90d" counts from when the request was read, a moment before the token is made.
+    constexpr Duration latest_expiry_slack = std::chrono::seconds(1);
     const std::optional<Timestamp>& expiry = key.settings.expires_at;
     if (!workspace.max_key_lifetime || !expiry) return {};
     const Timestamp latest = token_created_at(key) + *workspace.max_key_lifetime;

@@ -1,6 +1,5 @@
 #include "ledger/policy/last_administrator.hpp"
 
-#include "ledger/rules/judge.hpp"
 #include "ledger/values/scope.hpp"
 
 #include <algorithm>

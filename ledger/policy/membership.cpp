@@ -6,11 +6,9 @@
 #include "ledger/policy/named_terms.hpp"
 #include "ledger/policy/spending.hpp"
 
-#include <algorithm>
 #include <iterator>
 #include <map>
 #include <set>
-#include <utility>
 
 namespace keyledger { inline namespace ledger {
 namespace {
@@ -179,10 +177,7 @@ Result<void> keep_membership(const Circumstances& given, std::vector<Draft>& eve
     for (std::size_t i = 0; i < events.size(); ++i) {
         if (events[i].workspace == system_slug) continue;
         const Result<void> kept = keeper.check(events[i]);
-        if (kept) continue;
-        Rejection rejection = kept.error();
-        if (import) rejection.pointer.insert(0, "/items/" + std::to_string(i));
-        return rejection;
+        TRY(import ? at_item(kept, i) : kept);
     }
     keeper.prepend_to(events);
     return {};

@@ -5,7 +5,6 @@
 #include "ledger/policy/circumstances.hpp"
 
 #include <cstddef>
-#include <string>
 #include <string_view>
 #include <vector>
 

@@ -37,6 +37,13 @@ Result<void> require_room_for_terms(std::size_t limits, std::size_t bytes) {
                      {std::to_string(bytes) + " > " + std::to_string(bytes_max)}};
 }
 
+// Built-in meters pass too.
+Result<void> require_meter(const WorkspaceDocument& workspace, const std::string& name,
+                           std::string pointer) {
+    if (is_built_in_meter(name) || find_meter(workspace, name)) return {};
+    return Rejection{Refusal::unknown_meter, std::move(pointer), {name}};
+}
+
 // Empty if all fields suit the limit's kind.
 std::string_view unsuited_field(const NamedLimit& limit) {
     if (limit.is_quota() && limit.is_per_key) return "per";
@@ -150,8 +157,7 @@ Result<void> require_overage_of_customers(const Circumstances& given, const std:
     std::vector<std::pair<KeyId, KeySettings>> displacing;
     given.state.each_key(workspace, [&](const KeyState& key) {
         const KeySettings& own = key.settings;
-        if (may_displace_overage(own) && !own.owner.empty() &&
-            (own.plan == before.slug || own.next_plan == before.slug) &&
+        if (may_displace_overage(own) && !own.owner.empty() && names_plan(own, before.slug) &&
             !require_overage_on_main(named_limits_under(after, own)))
             displacing.emplace_back(key.id, own);
     });
@@ -163,12 +169,6 @@ Result<void> require_overage_of_customers(const Circumstances& given, const std:
 }
 
 }  // namespace
-
-Result<void> require_meter(const WorkspaceDocument& workspace, const std::string& name,
-                           std::string pointer) {
-    if (is_built_in_meter(name) || find_meter(workspace, name)) return {};
-    return Rejection{Refusal::unknown_meter, std::move(pointer), {name}};
-}
 
 Result<void> require_used_meters(const Circumstances& given, const WorkspaceState& before,
                                  const WorkspaceDocument& after) {

@@ -8,10 +8,6 @@
 
 namespace keyledger { inline namespace ledger {
 
-// Built-in meters pass too.
-Result<void> require_meter(const WorkspaceDocument& workspace, const std::string& name,
-                           std::string pointer);
-
 // Refuses the removal of a meter that a plan or an open customer uses.
 Result<void> require_used_meters(const Circumstances& given, const WorkspaceState& before,
                                  const WorkspaceDocument& after);

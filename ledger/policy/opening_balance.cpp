@@ -1,5 +1,6 @@
 #include "ledger/policy/opening_balance.hpp"
 
+#include "ledger/policy/owner_bounds.hpp"
 #include "ledger/policy/recount.hpp"
 #include "ledger/policy/spending.hpp"
 
@@ -20,18 +21,11 @@ QuotaLimit quota_of_new(const Circumstances& given, const Draft& created) {
 Draft first_charge(const Circumstances& given, const Draft& created, std::size_t previous,
                    std::uint64_t cost, const QuotaBalance& balance, std::int64_t last_window) {
     const QuotaLimit quota = quota_of_new(given, created);
-    UseRow row;
-    row.prev_seq = given.state.next_seq() + previous;
-    row.key = created.stream.key;
-    row.secret_version = 1;
+    UseRow row = opening_row(given, created.stream.key, previous);
     row.cost = cost;
-    row.first = row.last = given.now;
-    row.total = 1;
     if (quota.is_calendar()) row.window = current_window(given, quota, last_window);
     row.balance = balance;
-    return {.workspace = std::string(system_slug),
-            .stream = {.kind = StreamKind::uses, .key = {}},
-            .body = KeysUsed{.flush = {}, .rows = {std::move(row)}}};
+    return on_uses_stream(system_slug, KeysUsed{{}, {std::move(row)}});
 }
 
 }  // namespace
@@ -67,14 +61,11 @@ Result<void> open_imported_balance(const Circumstances& given, std::size_t creat
     if (!quota) return Rejection{Refusal::no_quota, field};
     TRY(require_format(given, limits_format, field));
     std::uint64_t units = remaining.value_or(quota->limit);
-    if (used) units = std::min(units, quota->limit - std::min(quota->limit, *used));
+    if (used) units = std::min(units, less_or_zero(quota->limit, *used));
     const auto left = static_cast<std::int64_t>(units);
     if (units < quota->limit && !settings.customer_since) {
         // A charge would bill these units again. The plan and billing day decide the window.
-        KeyState key;
-        key.id = events[created].stream.key;
-        key.workspace = workspace;
-        key.revision = 1;
+        const KeyState key = key_created_by(given, events[created]);
         const std::int64_t window = current_window(given, quota_of_new(given, events[created]), 0);
         correct_count(given, key, window, 0, quota->limit - units, events);
         // Recounts, and the retention of released leaders, skip a key that has no row of use.
@@ -90,12 +81,8 @@ Result<void> open_balances(const Circumstances& given, const ImportKeys& command
                            std::vector<Draft>& events) {
     for (std::size_t i = 0; i < command.keys.size(); ++i) {
         const CreateKey& key = command.keys[i];
-        const Result<void> opened =
-            open_imported_balance(given, i, key.settings, key.remaining, key.used, events);
-        if (opened) continue;
-        Rejection rejection = opened.error();
-        rejection.pointer.insert(0, "/items/" + std::to_string(i));
-        return rejection;
+        TRY(at_item(open_imported_balance(given, i, key.settings, key.remaining, key.used, events),
+                    i));
     }
     return {};
 }

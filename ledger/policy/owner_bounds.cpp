@@ -26,7 +26,8 @@ Result<void> require_portal_origins(const Circumstances& given,
                          "/allowedOrigins");
 }
 
-Result<void> require_portal_grace(const Circumstances& given, Duration grace) {
+Result<void> require_portal_rotation(const Circumstances& given, Duration grace) {
+    TRY(require_right(given.customer()->may_rotate));
     const WorkspaceDocument* workspace =
         TRY(workspace_of(given, *given.authority->bound_workspace));
     const auto& portal = workspace->portal;
@@ -63,10 +64,7 @@ Result<void> require_portal_command(const Circumstances& given, const Command& c
     return std::visit(
         Overloaded{
             [&](const CreateKey& create) { return require_portal_fields(given, create); },
-            [&](const RotateKey& rotate) -> Result<void> {
-                TRY(require_right(bounds.may_rotate));
-                return require_portal_grace(given, rotate.grace);
-            },
+            [&](const RotateKey& rotate) { return require_portal_rotation(given, rotate.grace); },
             [&](const RetireSecrets&) { return require_right(bounds.may_rotate); },
             [&](const ChangeKey& change) -> Result<void> {
                 TRY(require_right(change.changed == bit_of(Setting::allowed_origins)));

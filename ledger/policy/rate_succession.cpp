@@ -4,7 +4,6 @@
 #include "ledger/policy/spending.hpp"
 
 #include <algorithm>
-#include <string>
 #include <utility>
 
 namespace keyledger { inline namespace ledger {
@@ -66,17 +65,10 @@ void open_rate_window(const Circumstances& given, const KeyId& id, std::uint32_t
         charged->rows.front().spent = places;
         return;
     }
-    UseRow row;
-    row.key = id;
-    row.secret_version = 1;
+    UseRow row = opening_row(given, id, events.size() - 1);
     row.spent = places;
-    row.first = row.last = given.now;
-    row.total = 1;
-    row.prev_seq = given.state.next_seq() + events.size() - 1;
-    events.push_back({.workspace = std::string(system_slug),
-                      .stream = {.kind = StreamKind::uses, .key = {}},
-                      .body = KeysUsed{.flush = {}, .rows = {std::move(row)}},
-                      .reason = "continues the rate window of an earlier key"});
+    events.push_back(on_uses_stream(system_slug, KeysUsed{{}, {std::move(row)}}));
+    events.back().reason = "continues the rate window of an earlier key";
 }
 
 }}  // namespace keyledger::ledger

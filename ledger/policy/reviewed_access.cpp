@@ -2,7 +2,6 @@
 
 #include "ledger/policy/widening.hpp"
 #include "ledger/rules/account_standing.hpp"
-#include "ledger/rules/judge.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/restrictions.hpp"

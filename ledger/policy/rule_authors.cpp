@@ -8,11 +8,6 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-bool requires_all_of(const ClaimRules& claims, const ClaimRules& others) {
-    return std::ranges::all_of(
-        others, [&](const ClaimRule& claim) { return std::ranges::count(claims, claim) > 0; });
-}
-
 // The position of the rule with the same claims, or else of one that `rule` narrows. The size of
 // `before` if the rule is new.
 std::size_t earlier_role(const std::vector<RoleRule>& before, const RoleRule& rule) {
@@ -20,7 +15,7 @@ std::size_t earlier_role(const std::vector<RoleRule>& before, const RoleRule& ru
     if (found == before.end()) found = std::ranges::find(before, rule.claims, &RoleRule::claims);
     if (found == before.end()) {
         found = std::ranges::find_if(before, [&](const RoleRule& old) {
-            return requires_all_of(rule.claims, old.claims) && !role_grants_more(rule, old);
+            return has_all_of(rule.claims, old.claims) && !role_grants_more(rule, old);
         });
     }
     return static_cast<std::size_t>(found - before.begin());
@@ -64,7 +59,7 @@ void RuleAuthors::set_provider(std::uint64_t seq, const SsoSettings& after) {
     if (after.issuer != sso_.issuer) provider_.clear();
     if (after.issuer.empty()) return;
     if (after.issuer != sso_.issuer || after.client_id != sso_.client_id ||
-        after.subject_claim != sso_.subject_claim || !requires_all_of(after.require, sso_.require))
+        after.subject_claim != sso_.subject_claim || !has_all_of(after.require, sso_.require))
         provider_.insert(seq);
 }
 

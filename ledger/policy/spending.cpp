@@ -151,6 +151,16 @@ UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64
     return row;
 }
 
+UseRow opening_row(const Circumstances& given, const KeyId& id, std::size_t previous) {
+    UseRow row;
+    row.key = id;
+    row.secret_version = 1;
+    row.first = row.last = given.now;
+    row.total = 1;
+    row.prev_seq = given.state.next_seq() + previous;
+    return row;
+}
+
 void state_spent_credits(const Circumstances& given, const KeyState& payer, std::int64_t before,
                          std::int64_t after, UseRow& row) {
     if (before != after && !payer.is_customer() && given.state.formats().agreed >= split_format)
@@ -175,9 +185,7 @@ Decision billed(const Circumstances& given, std::vector<UseRow> rows) {
         row.balance = quota_balance(*quota, use, given.now);
     }
     Decision decision;
-    decision.events.push_back({.workspace = std::string(system_slug),
-                               .stream = {.kind = StreamKind::uses, .key = {}},
-                               .body = KeysUsed{.flush = {}, .rows = std::move(rows)}});
+    decision.events.push_back(on_uses_stream(system_slug, KeysUsed{{}, std::move(rows)}));
     return decision;
 }
 

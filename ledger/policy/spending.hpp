@@ -32,6 +32,9 @@ void list_limits(const Circumstances& given, const KeyTerms& terms, const UseKey
 
 // A row that takes `cost` from the quota of a key or account, and counts no check.
 UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64_t cost);
+// The first row of a key or account that this decision creates. `previous` is the position of its
+// last event among those of the decision.
+UseRow opening_row(const Circumstances& given, const KeyId& id, std::size_t previous);
 // Sets UseRow::credits_spent from the payer's credits or debt before and after the row.
 void state_spent_credits(const Circumstances& given, const KeyState& payer, std::int64_t before,
                          std::int64_t after, UseRow& row);

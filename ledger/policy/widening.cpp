@@ -33,13 +33,9 @@ bool is_widened(const KeySettings& before, const KeySettings& after) {
 }
 
 bool is_widened(const IdentityDocument& before, const IdentityDocument& after) {
-    const auto is_subset = [](const auto& part, const auto& whole) {
-        return std::ranges::all_of(
-            part, [&](const auto& item) { return std::ranges::count(whole, item) > 0; });
-    };
     return after.url != before.url || (after.sso && after.sso != before.sso) ||
-           !is_subset(after.issuers, before.issuers) ||
-           !is_subset(before.break_glass, after.break_glass);
+           !has_all_of(before.issuers, after.issuers) ||
+           !has_all_of(after.break_glass, before.break_glass);
 }
 
 bool is_widened(const EdgeGroup* before, const EdgeGroupSet& after) {

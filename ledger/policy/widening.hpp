@@ -5,6 +5,7 @@
 #include "ledger/rules/identity.hpp"
 #include "ledger/rules/key_state.hpp"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,12 @@ namespace keyledger { inline namespace ledger {
 
 // The digest of a group whose token was revoked. No token has it.
 inline constexpr Digest no_group_token{};
+
+// For lists in any order.
+bool has_all_of(const auto& whole, const auto& part) {
+    return std::ranges::all_of(
+        part, [&](const auto& item) { return std::ranges::count(whole, item) > 0; });
+}
 
 bool is_widened(const std::vector<std::string>& scopes, const std::vector<std::string>& after);
 // For the `scopes` of plans, where no list means no cap.

@@ -10,13 +10,6 @@
 #include <variant>
 
 namespace keyledger { inline namespace projections {
-namespace {
-
-constexpr std::size_t check_steps_per_turn = 64;
-constexpr std::size_t check_events_read_ahead = 32;
-constexpr std::size_t members_queued_per_turn = 4096;
-
-}  // namespace
 
 CheckSearch::CheckSearch(const History& history, const Tables& tables, const KeyEntry& subject,
                          const CheckQuestion& question)
@@ -27,6 +20,7 @@ CheckSearch::CheckSearch(const History& history, const Tables& tables, const Key
       indexed_(tables.event_index()) {}
 
 bool CheckSearch::go_on() {
+    constexpr std::size_t steps_per_turn = 64;
     if (!is_prepared_) {
         is_prepared_ = prepare();
         return true;
@@ -35,7 +29,7 @@ bool CheckSearch::go_on() {
         queue_members();
         return true;
     }
-    for (std::size_t steps = 0; steps < check_steps_per_turn; ++steps) {
+    for (std::size_t steps = 0; steps < steps_per_turn; ++steps) {
         if (step()) continue;
         std::ranges::stable_sort(checks_, std::greater(),
                                  [](const FoundCheck& check) { return check.row.last; });
@@ -74,6 +68,7 @@ bool CheckSearch::prepare() {
 }
 
 void CheckSearch::queue_members() {
+    constexpr std::size_t members_queued_per_turn = 4096;
     const ReadGuard reading = tables_.read();
     for (std::size_t count = 0; count < members_queued_per_turn && !unqueued_.empty(); ++count) {
         const std::uint32_t place = unqueued_.back();
@@ -133,13 +128,12 @@ void CheckSearch::open(const Source& source) {
 
 // Queues the source again at its newest event that is left, if it has one.
 void CheckSearch::advance(Source source) {
+    constexpr std::size_t read_ahead = 32;
     std::vector<std::uint64_t>& seqs = source.read_ahead;
     const std::uint64_t end = std::min(source.rest.until, rest_.until);
     while (!seqs.empty() && seqs.back() >= end) seqs.pop_back();
-    if (seqs.empty()) {
-        seqs = history_.newest_key_events(source.key, end, check_events_read_ahead,
-                                          KeyEvents::with_uses);
-    }
+    if (seqs.empty())
+        seqs = history_.newest_key_events(source.key, end, read_ahead, KeyEvents::with_uses);
     if (seqs.empty() || seqs.back() < source.rest.from) return;
     source.rest.until = seqs.back() + 1;
     sources_.push(std::move(source));

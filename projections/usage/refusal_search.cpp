@@ -23,12 +23,6 @@ bool has_refusals(const std::pair<const Timestamp, UsageCounts>& bucket) {
     return std::any_of(std::next(counts.begin()), counts.end(), [](auto n) { return n > 0; });
 }
 
-KeyId take_last_key(std::vector<KeyId>& keys) {
-    const KeyId key = keys.back();
-    keys.pop_back();
-    return key;
-}
-
 bool is_same_cause(const RefusalCause& one, const RefusalCause& other) {
     const auto kind = [](const RefusalCause& cause) {
         return std::tie(cause.code, cause.by, cause.is_resolved, cause.values, cause.exceeded,
@@ -76,9 +70,11 @@ bool RefusalSearch::go_on() {
         is_complete_ = to_count_.size() <= keys_max;
         to_count_.resize(std::min(to_count_.size(), keys_max));
     } else if (!to_count_.empty()) {
-        count(take_last_key(to_count_));
+        count(to_count_.back());
+        to_count_.pop_back();
     } else if (!to_weigh_.empty()) {
-        weigh(take_last_key(to_weigh_));
+        weigh(to_weigh_.back());
+        to_weigh_.pop_back();
     } else if (!groups_.empty() && explained_++ < groups_max) {
         explain_next();
     } else {

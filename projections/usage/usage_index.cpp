@@ -5,12 +5,6 @@
 #include <algorithm>
 
 namespace keyledger { inline namespace projections {
-namespace {
-
-// With fewer uses, a question reads the labels that it needs in a few milliseconds.
-constexpr std::uint64_t uses_worth_labels = 50'000;
-
-}  // namespace
 
 UsageIndex::UsageIndex(const EventLog& log, const Tables& tables)
     : tables_(tables),
@@ -52,6 +46,8 @@ UsageIndex::Reading UsageIndex::read_on() {
 }
 
 bool UsageIndex::work_ahead() {
+    // With fewer uses, a question reads the labels that it needs in a few milliseconds.
+    constexpr std::uint64_t uses_worth_labels = 50'000;
     const Reading reading = read_on();
     if (reading != Reading::complete) return reading == Reading::unfinished;
     const std::scoped_lock lock(mutex_);

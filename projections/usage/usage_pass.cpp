@@ -50,28 +50,17 @@ private:
 };
 
 // Adds up the keys of each owner or account, in the order of their first keys.
-class SubjectGroups {
-public:
-    // Reserved pages cost nothing until they are used, while growing would copy them.
-    explicit SubjectGroups(std::size_t groups_max) { groups_.reserve(groups_max); }
-
-    void add(std::span<const SubjectUsage> keys) {
-        for (const SubjectUsage& key : keys) {
-            if (positions_.size() <= key.subject) positions_.resize(2 * (key.subject + 1));
-            std::uint32_t& position = positions_[key.subject];
-            if (position == 0) {
-                groups_.push_back(key);
-                position = static_cast<std::uint32_t>(groups_.size());
-            } else {
-                groups_[position - 1].sums.add(key.sums);
-            }
-        }
+struct SubjectGroups {
+    void add(const SubjectUsage& key) {
+        if (positions.size() <= key.subject) positions.resize(2 * (key.subject + 1));
+        std::uint32_t& position = positions[key.subject];
+        if (position != 0) return all[position - 1].sums.add(key.sums);
+        all.push_back(key);
+        position = static_cast<std::uint32_t>(all.size());
     }
-    std::span<const SubjectUsage> all() const { return groups_; }
 
-private:
-    std::vector<std::uint32_t> positions_;  // by subject, plus 1
-    std::vector<SubjectUsage> groups_;
+    std::vector<std::uint32_t> positions;  // by subject, plus 1
+    std::vector<SubjectUsage> all;
 };
 
 SubjectUsage usage_for(UsageSubject by, std::uint32_t place, const KeyLabel& label,
@@ -89,7 +78,6 @@ public:
           sums_(sums),
           selection_(selection),
           since_{selection.period.since},
-          until_{selection.period.until},
           details_since_(sources.tables.retention()->removal(Details::uses).before),
           filter_(selection, sources.places, sources.tables),
           labels_(sources.labels.of(*selection.workspace)) {}
@@ -98,7 +86,9 @@ public:
         if (selection_.period.as_known(details_since_) != selection_.period) return false;
         const bool is_by_key = selection_.by == UsageSubject::key;
         const std::size_t all = labels_.keys.size();
-        SubjectGroups groups(is_by_key ? 0 : all);
+        SubjectGroups groups;
+        // Reserved pages cost nothing until they are used, while growing would copy them.
+        if (!is_by_key) groups.all.reserve(all);
         std::vector<UsageSums> sums;
         for (std::uint32_t first = 0; first < all; first += keys_per_usage_page) {
             give_way();
@@ -113,9 +103,9 @@ public:
             if (is_by_key)
                 take(found_);
             else
-                groups.add(found_);
+                for (const SubjectUsage& key : found_) groups.add(key);
         }
-        take(groups.all());
+        take(groups.all);
         return true;
     }
 
@@ -187,7 +177,7 @@ private:
     }
 
     bool split(std::uint32_t place, UsageSums rest) {
-        KeyLabel label = labels_.at(labels_.keys[place], until_);
+        KeyLabel label = labels_.at(labels_.keys[place], {selection_.period.until});
         // What follows a move that is newer than the question is left out.
         const LabelMoment asked{.seq = selection_.seq};
         std::uint32_t named = place;
@@ -226,7 +216,7 @@ private:
     const DailyFeed::Sources& sources_;
     const DailySums& sums_;
     const UsageSelection& selection_;
-    const LabelMoment since_, until_;
+    const LabelMoment since_;
     const Timestamp details_since_;
     const LabelFilter filter_;
     const KeyLabels::OfWorkspace& labels_;
