@@ -10,8 +10,6 @@
 #include "ledger/rules/billing_period.hpp"
 
 #include <algorithm>
-#include <array>
-#include <chrono>
 #include <optional>
 #include <span>
 #include <utility>
@@ -26,15 +24,13 @@ bool gives_new_windows(const QuotaChange& change) {
     return change.after && !(change.before && has_same_windows(*change.before, *change.after));
 }
 
-Duration usual_window_length(const QuotaLimit& quota) {
-    constexpr std::array days_of_unit{0, 1, 7, 30, 365};
-    if (!quota.is_calendar()) return quota.window.value_or(Duration::max());
-    return std::chrono::days(days_of_unit.at(static_cast<std::size_t>(quota.unit)));
-}
-
-// If the last change brings a quota back with its count: since when it counts. It must return
-// within its window, and after no quota, with a debt, or to an account before a shorter window has
-// ended.
+// A key or plain account must not refill a quota by leaving it and coming back. If the last of the
+// changes is such a return, this gives the time from which the quota counts again.
+//
+// A quota returns if the payer has had one with the same windows during its current window, and
+//  - they have had no quota in between, or
+//  - it replaces a quota with shorter windows, and it had left with a resting debt, or
+//  - it replaces such a quota of an account, while the short window in which it left still runs.
 std::optional<Timestamp> restored_from(const Circumstances& given, const KeyState& key,
                                        const std::vector<QuotaChange>& changes) {
     struct Former {
@@ -43,7 +39,8 @@ std::optional<Timestamp> restored_from(const Circumstances& given, const KeyStat
         bool has_debt;
     };
     std::vector<Former> former;
-    Timestamp limited_since{}, from{};
+    Timestamp limited_since{};  // the payer has had some quota ever since
+    Timestamp from{};           // the quota in force counts the usage since then
     bool is_restored = false;
     for (const auto& [time, seq, before, after, is_own, debt, debt_refunded, restarts] : changes) {
         if (before == after) continue;
@@ -56,7 +53,7 @@ std::optional<Timestamp> restored_from(const Circumstances& given, const KeyStat
         if (!after) continue;
         const Timestamp start = window_start(given, key, *after, time);
         // Programs refill a key's own quota without a window by removing it and setting it again.
-        const bool may_return = before ? usual_window_length(*before) < usual_window_length(*after)
+        const bool may_return = before ? window_length(*before) < window_length(*after)
                                        : !is_own || !never_resets(after);
         Timestamp earlier = Timestamp::max();
         for (const Former& one : former) {
@@ -74,7 +71,8 @@ std::optional<Timestamp> restored_from(const Circumstances& given, const KeyStat
     return is_restored ? std::optional(from) : std::nullopt;
 }
 
-// For a change that gives new windows.
+// One payer's recount, after a change that gives them new windows. Either append_balance() or
+// append_lease() states the result.
 class Recount {
 public:
     // `carried` are the counts as the event leaves them, and `start` is that of the new window.
@@ -104,14 +102,16 @@ public:
     // Programs written for keys and plain accounts rely on new windows never adding to the count.
     bool is_needed() const { return counts_all_ || starts_later_; }
 
-    // For the event to state.
+    // The debt of a `never` quota that this change replaces. A KeyChanged must state it.
     std::uint64_t debt_to_rest() const { return never_resets(before_) ? debt_of(use_) : 0; }
 
-    // `overage` is what a named quota on `cost` has left open.
+    // States the whole balance. `overage` is what a named quota on `cost` has left open. As far as
+    // it lies inside the new window, it becomes the debt.
     void append_balance(std::uint64_t overage, std::vector<Draft>& events) {
         const KeyUse replayed = use_;
         if (is_over()) {
-            // A plan's event states no end for a calendar of the key's own.
+            // The event may have left no window open. That of a plan, for example, states no end
+            // for a calendar that only this key has.
             if (use_.quota_window != 0) reset_quota(use_);
             use_.quota_window = current_window(given_, after_, 0);
         }
@@ -119,12 +119,14 @@ public:
         const bool drops = has_old_excess();
         std::uint64_t debt = std::max(drops ? 0 : debt_of(use_), std::min(overage, inside_.unpaid));
         const std::uint64_t credits = credits_of(use_);
-        std::uint64_t paid = drops ? 0 : credits_spent_of(use_);  // what a refund can return
+        // The credits that the window has spent, which a refund can return.
+        std::uint64_t paid = drops ? 0 : credits_spent_of(use_);
         if (key_.is_customer() || (counts_all_ && before_)) paid = inside_.from_credits;
         use_.quota_spent = spent(debt, counts_all_ || drops);
         const bool returns_debt = never_resets(after_) && resting > 0;
         if (returns_debt) debt = std::min(debt + resting, quota_limit_max);
         use_.beyond_limit = paid + debt;
+        // The balance is one number, so credits that are to pay the debt are kept out of it first.
         const bool pays = key_.is_customer() || returns_debt;
         use_.credits = static_cast<std::int64_t>((pays ? 0 : credits) - debt);
         Settlement settlement(given_, key_, after_, use_);
@@ -132,11 +134,13 @@ public:
         settlement.append_to(events, replayed, true);
     }
 
-    // A lease can drop a debt only by opening a window, so then the event must leave it closed.
+    // A lease says nothing about debts, but one that opens a window drops the debt. So if the debt
+    // must end, a KeyChanged has to leave the payer without an open window before the lease.
     bool must_close_window() const {
         return !is_over() && after_.is_calendar() && !has_unrecorded_units() && has_old_excess();
     }
 
+    // States only the count: as a difference if the window is open, and otherwise from 0.
     void append_lease(std::vector<Draft>& events) const {
         if (!is_over() && !must_close_window())
             return correct_count(given_, key_, current_window(given_, after_, use_.quota_window),
@@ -146,16 +150,20 @@ public:
     }
 
 private:
+    // The units that credits haven't paid for.
     static std::uint64_t net(const UnitsAnswer& used) { return used.units - used.from_credits; }
 
     bool is_over() const { return is_window_over(after_, use_.quota_window, given_.now); }
 
+    // Whether the old count may have units that no row records: those that nodes have leased, or
+    // those of an import whose record retention has removed.
     bool has_unrecorded_units() const {
         return before_ && (inside_.lacks_import || before_->lease ||
                            !given_.state.quota_leases(key_.id).empty());
     }
 
-    // A debt ends with the window that it belongs to.
+    // Whether some of the debt or of the spent credits are from before the new window, because the
+    // units inside it are too few to explain them. Then the whole debt ends (rule 2).
     bool has_old_excess() const {
         const std::uint64_t debt = debt_of(use_);
         return starts_later_ && !inside_.lacks_import &&
@@ -163,10 +171,14 @@ private:
                    inside_.from_credits + std::min({debt, net(inside_), inside_.unpaid});
     }
 
+    // Rows from before format 6 don't state their credits. So `from_credits` is the most of what
+    // the rows state, what is missing from the credits since then, and what the old balance knows.
     UnitsAnswer used_since(Timestamp since) const {
         UnitsAnswer used = given_.state.history().units(
             {.key = key_.id, .since = since, .asked = UnitsAsked::count});
-        // The old window knows what credits have paid in it: its newest units, if it is used up.
+        // After retention, only the balance knows the credits that the old window has spent. If
+        // `since` is inside that window, they are taken to have paid for its newest units. Only the
+        // debt is newer, and perhaps the count, if the limit still has room.
         std::uint64_t paid = used.knows_credits ? 0 : credits_spent_of(use_);
         if (before_ && since > old_start_) {
             const std::uint64_t later = use_.quota_spent < before_->limit ? use_.quota_spent : 0;
@@ -178,13 +190,19 @@ private:
         return used;
     }
 
-    // Returns what is left of the debt of a quota without a window. No window counts those units.
+    // The debt of a `never` quota rests while another quota replaces it, and no window counts its
+    // units (rule 5). This takes them out of `use_` and `inside_`, and returns the resting debt,
+    // whether it begins to rest now or has done so since an earlier change.
     std::uint64_t set_resting_debt_aside() {
         RestingDebt debt{.units = debt_to_rest(), .since = given_.now};
         refund_units(use_, debt.units, debt.units);
         if (debt.units == 0) debt = resting_debt(changes_);
+        // How many of the resting units lie inside the new window. The steps below lower this
+        // bound: units after the start of the rest aren't among them, and a customer's lots tell
+        // how many are older than the window.
         std::uint64_t inside = std::min(debt.units, inside_.unpaid);
-        std::uint64_t both = debt.units;  // with the running debt of late reports from before
+        // All that is owed for the time before the rest. Late reports add running debt to that.
+        std::uint64_t both = debt.units;
         if (inside > 0 && !never_resets(after_) && debt.seq > 0) {
             const UnitsAnswer later = given_.state.history().units({.key = key_.id,
                                                                     .since = debt.since,
@@ -204,15 +222,18 @@ private:
         return debt.units;
     }
 
+    // The new count, which leaves out the `debt` that goes on.
     std::uint64_t spent(std::uint64_t debt, bool counts_all) const {
-        // Leased units are counted, but are in no recorded usage.
+        // Unrecorded units are only in the old count. To keep them, this starts from that count,
+        // adds the usage of the new window, and takes off that of the old one.
         const std::uint64_t spent =
             has_unrecorded_units()
                 ? less_or_zero(use_.quota_spent + net(inside_), net(used_since(old_start_)))
                 : 0;
         const std::uint64_t found = std::max(spent, less_or_zero(net(inside_), debt));
         if (!starts_later_) return std::max(found, use_.quota_spent);
-        // A key's quota may have been added in the middle of its window.
+        // A key may have got its quota in the middle of the window. What it had used before was
+        // never counted, and must not be now.
         return counts_all ? found : std::min(found, use_.quota_spent);
     }
 
@@ -222,10 +243,12 @@ private:
     QuotaLimit after_;
     KeyUse use_;
     Timestamp start_, old_start_;
-    bool starts_later_;  // the new window, even if a quota that returns counts from a later time
-    std::vector<QuotaChange> changes_;  // the earlier ones
-    bool counts_all_;                   // also what the old window hasn't counted
-    UnitsAnswer inside_;
+    // Whether the new window begins after the old one. It goes by the calendar, although `start_`
+    // can be later for a quota that returns.
+    bool starts_later_;
+    std::vector<QuotaChange> changes_;  // those before this one
+    bool counts_all_;                   // also usage that the old window hasn't counted
+    UnitsAnswer inside_;                // the usage since `start_`
 };
 
 std::uint64_t open_named_overage(const KeyUse& use, Timestamp now) {
@@ -237,7 +260,8 @@ bool states_balances(const Circumstances& given) {
     return given.state.formats().agreed >= split_format;
 }
 
-// `use` is what the events leave of the counts. A KeyCredited pays by itself, and needs only rows.
+// `use` is the balance after `events`, but without the `credited` units. Replaying their
+// KeyCredited lessens the debt anyway, so then only the rows that move the overage are missing.
 void pay_customers_debt(const Circumstances& given, const KeyState* payer,
                         const std::optional<QuotaLimit>& quota, const KeyUse& use,
                         std::vector<Draft>& events, std::uint64_t credited = 0) {
@@ -247,7 +271,8 @@ void pay_customers_debt(const Circumstances& given, const KeyState* payer,
     settlement.append_to(events, credited > 0 ? settlement.use() : use);
 }
 
-// A later recount must know this, even after retention.
+// Credits that pay the debt of a key or plain account are spent without a row that says so. The
+// event states how many, because a later recount must know that even after retention.
 void state_paid_debt(const Circumstances& given, KeyCredited& credited) {
     const KeyState* key = given.state.key(credited.key);
     if (!key || key->is_customer() || !key->quota() || !states_balances(given)) return;
@@ -255,7 +280,8 @@ void state_paid_debt(const Circumstances& given, KeyCredited& credited) {
     if (left < 0) credited.spent = std::min(credited.units, static_cast<std::uint64_t>(-left));
 }
 
-// An adoption, or the portal, may move a balance in the same command. A stated one would undo that.
+// Whether the events charge or credit the key, as those of an adoption or of the portal can. A
+// recount doesn't see that, so stating a whole balance would undo it.
 bool is_balance_drafted(const KeyId& key, std::span<const Draft> events) {
     return std::ranges::any_of(events, [&](const Draft& event) {
         if (const auto* used = std::get_if<KeysUsed>(&event.body))
@@ -292,7 +318,8 @@ void recount_changed_key(const Circumstances& given, std::size_t place,
     recount.append_lease(events);
 }
 
-// A plan's event can't speak of a single key, so one of the key's own may follow it.
+// A PlanSet can't state one key's resting debt, or close its window. Where a recount needs that, it
+// adds a KeyChanged that changes no setting.
 void recount_after_plan(const Circumstances& given, const KeyState& key, const QuotaChange& change,
                         const KeyUse& use, std::uint64_t overage, std::vector<Draft>& events) {
     if (!gives_new_windows(change))
@@ -314,7 +341,8 @@ void recount_after_plan(const Circumstances& given, const KeyState& key, const Q
     recount.append_lease(events);
 }
 
-// `use` is what the plan's event has left of the counts.
+// `seq` and `time` are those of the PlanSet, which an earlier command wrote if the recount is late.
+// `use` is the balance after it. A next plan moves to the end of the new billing period.
 void recount_plan_user(const Circumstances& given, const KeyState& key, const PlanSet& set,
                        std::uint64_t seq, Timestamp time, const KeyUse& use,
                        std::vector<Draft>& events) {
@@ -344,7 +372,8 @@ bool has_quota_of_plan(const KeyState& key, const PlanSet& set) {
 void recount_plan(const Circumstances& given, const std::string& workspace, const PlanSet& set,
                   std::vector<Draft>& events) {
     if (!moves_windows(set)) return;
-    // A small plan gets no later recount, so its closed and shared accounts must fit in too.
+    // PlanUsers leaves out closed and shared accounts. A plan that is small by that count gets no
+    // late recounts, so this command allows for many such accounts besides.
     const auto [keys, accounts, customers] = given.state.plan_users(workspace, set.slug);
     const std::int64_t most =
         recounts_per_command_max * (keys + accounts > recounts_per_command_max ? 1 : 10);
@@ -377,6 +406,7 @@ void recount_quotas(const Circumstances& given, std::vector<Draft>& events) {
             recount_plan(given, event.workspace, std::get<PlanSet>(event.body), events);
         }
     }
+    // Credits, and units that come back from a lease, pay a customer's debt too.
     const auto* credit = std::get_if<CreditKey>(&command);
     if (drafted == 0 || !(credit || std::holds_alternative<ReturnQuota>(command) ||
                           std::holds_alternative<ReclaimQuota>(command)))
@@ -396,7 +426,6 @@ void recount_quotas(const Circumstances& given, std::vector<Draft>& events) {
 void correct_count(const Circumstances& given, const KeyState& key, std::int64_t window,
                    std::uint64_t counted, std::uint64_t wanted, std::vector<Draft>& events) {
     if (wanted == counted) return;
-    const Stream stream{.kind = StreamKind::uses, .key = {}};
     if (wanted > counted) {
         const QuotaLeased leased{.of_key = key.id,
                                  .holder = recount_holder,
@@ -404,13 +433,13 @@ void correct_count(const Circumstances& given, const KeyState& key, std::int64_t
                                  .until = given.now,
                                  .window = window,
                                  .key_revision = key.revision};
-        events.push_back({key.workspace, stream, leased});
+        events.push_back(on_uses_stream(key.workspace, leased));
     }
     const QuotaReturned returned{.of_key = key.id,
                                  .holder = recount_holder,
                                  .units = less_or_zero(counted, wanted),
                                  .spent = less_or_zero(wanted, counted)};
-    events.push_back({key.workspace, stream, returned});
+    events.push_back(on_uses_stream(key.workspace, returned));
 }
 
 bool moves_windows(const PlanSet& set) {

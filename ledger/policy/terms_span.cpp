@@ -33,7 +33,7 @@ TermsSpan terms_span_of(const Circumstances& given, const KeyState& customer,
 }
 
 std::optional<TermsSpan> with_moment_of_change(TermsSpan span, Timestamp check, Timestamp now) {
-    // The longest `usage.flush_interval` is 10 seconds.
+    // A connected node reports within `usage.flush_interval`, which is at most 10 seconds.
     constexpr std::chrono::seconds skew(2), reported_after(15);
     const TermsSpan wider{std::min<Timestamp>(span.first, check - skew),
                           std::max<Timestamp>(span.last, check + skew)};
