@@ -137,6 +137,11 @@ void warn_of_customer(ChangeWarnings& warnings, const Plans& plans, const KeySet
     const PlanTerms terms = terms_of(after.plan);
     const SoldQuotas had(terms_of(before.plan), before), has(terms, after);
     warn_of_raised_limits(warnings, had, has);
+    // An exception that was a hard limit, or even a block, stops being one.
+    if (after.plan != before.plan && after.quota_override &&
+        after.quota_override == before.quota_override && had.unnamed_overage() == 0 &&
+        has.unnamed_overage() > 0)
+        add_warning(warnings, {WarningKind::exception_kept, {unnamed_quota_name}});
     if (after.plan != before.plan) warn_of_kept_exceptions(warnings, terms, before, after);
     if (after.next_plan != before.next_plan && !after.next_plan.empty())
         warn_of_kept_exceptions(warnings, terms_of(after.next_plan), before, after);

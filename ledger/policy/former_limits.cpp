@@ -33,7 +33,13 @@ std::uint64_t FormerLimits::paid_by_limits(std::string_view meter, Timestamp sin
     if (since > given_.now) return 0;
     UnitsQuestion question{.key = customer_.id, .since = since, .asked = UnitsAsked::count};
     if (meter != cost_meter) question.meter = meter;
-    const UnitsAnswer used = given_.state.history().units(question);
+    UnitsAnswer used = given_.state.history().units(question);
+    // `unpaid` also has all units from before format 6, which don't say how they were paid.
+    if (used.unpaid > 0) {
+        question.asked = UnitsAsked::lots;
+        question.filter.paid = Paid::overage;
+        used.unpaid = std::min(used.unpaid, given_.state.history().units(question).units);
+    }
     std::uint64_t paid = less_or_zero(used.units, used.from_credits + used.unpaid);
     for (const Taken& taken : taken_)
         if (taken.meter == meter && taken.time >= since) paid += taken.units;
@@ -54,10 +60,12 @@ std::optional<LateUnits> FormerLimits::take(std::string_view meter, std::uint64_
         const auto lasts = [&](const QuotaLimit& one) {
             return window_end_at(one, time) > next->from;
         };
-        // `quota` pays the debt of a running window, a named one the overage of a running period.
+        // A named quota pays the overage of the running period. `quota` pays the debt of a running
+        // window, but not that of a `never` quota, which would rest.
         const bool is_named = meter != cost_meter || !next->quota;
         if (after && lasts(*after) &&
-            (is_named ? has_same_periods && lasts(first->billing) : lasts(*before)))
+            (is_named ? has_same_periods && lasts(first->billing)
+                      : lasts(*before) && (!never_resets(*before) || never_resets(*after))))
             limits.push_back(after);
         else
             horizon = next->from;

@@ -35,6 +35,10 @@ QuotaShare quota_share_of(const NamedLimit& quota, const KeyUse& use, Timestamp 
 
 std::optional<QuotaShare> fullest_share_of(const KeyState& key, const KeyUse& use, Timestamp now) {
     std::optional<QuotaShare> fullest;
+    // A quota that is about to deny comes before one that has only gone into overage.
+    const auto urgency = [](const QuotaShare& share) {
+        return share.percent() >= quota_near_percent ? 100 + share.percent() : share.fullness();
+    };
     each_quota(key, [&](const NamedLimit& quota) {
         if (key.is_closed()) return;
         QuotaShare share = quota_share_of(quota, use, now);
@@ -42,7 +46,7 @@ std::optional<QuotaShare> fullest_share_of(const KeyState& key, const KeyUse& us
         // A product that the customer hasn't bought needs no attention.
         const bool is_product = quota.is_named() && !is_built_in_meter(quota.meter);
         if (is_product && share.used + share.total == 0) return;
-        if (!fullest || share.fullness() > fullest->fullness()) fullest = std::move(share);
+        if (!fullest || urgency(share) > urgency(*fullest)) fullest = std::move(share);
     });
     return fullest;
 }

@@ -418,7 +418,8 @@ struct Payer {
             if (since <= time) found = {next};
             if (since <= time || !last) continue;
             if (share_calendar(last, next) && last->limit == next->limit) continue;
-            if (!next || around(last->calendar, time).until <= since ||
+            if (!next || (is_never(last) && !is_never(next)) ||
+                around(last->calendar, time).until <= since ||
                 around(next->calendar, time).until <= since)
                 return {found, since};
             found.push_back(next);

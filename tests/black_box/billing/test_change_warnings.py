@@ -82,6 +82,15 @@ class Requests(WarningCase):
             ("PATCH /customers/ada", {"plan": None, "namedLimits": None}, ""),
         )
 
+    def test_a_plain_quota_with_overage_warns_like_a_named_one(self) -> None:
+        metered = {"limit": 500, "window": "month", "overage": "unlimited"}
+        self.expect_all(
+            ("POST /plans", {"slug": "metered", "quota": metered}, ""),
+            ("PUT /customers/bob", {"quota": {"limit": 0}}, ""),
+            ("PATCH /customers/bob", {"plan": "metered"}, "exception_kept quota"),
+            ("PATCH /plans/metered", {"quota": {"limit": 5000}}, "limit_raised quota 500 5000"),
+        )
+
     def test_a_plan_warns_of_lost_limits_only_if_it_has_customers(self) -> None:
         rate = {"limit": 5, "window": "1s"}
         limits = {"quota": month(5), "rateLimit": rate, "keyRateLimit": rate}

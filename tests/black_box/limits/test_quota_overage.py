@@ -154,6 +154,19 @@ class OneServer(Selling, LimitSteps, TerminalCase):
         share = {"used": 1410, "total": 10000, "included": 1000, "percent": 14}
         self.assertEqual((found(80)[0]["quota"], len(found(100))), (share, 2))
 
+    def test_health_names_a_quota_that_is_about_to_deny_before_one_in_overage(self) -> None:
+        self.subscribe()
+        daily = {"kind": "quota", "meter": "cost", "window": "day", "limit": 1500}
+        terms = {"quota": {"limit": 1000, "overage": "unlimited"}, "namedLimits": {"daily": daily}}
+        self.act(
+            self.root.put(f"{self.base}/customers/b", terms).json["id"], "charge", {"cost": 1410}
+        )
+        (found,) = self.expect(self.root.get(f"{self.base}/customers?quotaUsed=80&health=true"))[
+            "items"
+        ]
+        share = found["health"]["quota"]
+        self.assertEqual((share["limitName"], share["percent"]), ("daily", 94))
+
     def test_the_command_line_sets_and_shows_it_and_auditors_read_it(self) -> None:
         key, home = self.subscribe(), ("--workspace", self.home)
         for flags, overage in (
