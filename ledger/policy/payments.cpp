@@ -97,6 +97,7 @@ std::vector<UnitChange> merge_changes(std::span<const UnitChange> changes,
         sum.units.add(units);
     }
     std::vector<UnitChange> ordered;
+    ordered.reserve(merged.size());
     for (auto& [group, sum] : merged) ordered.push_back(std::move(sum));
     return ordered;
 }

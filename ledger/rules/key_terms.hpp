@@ -29,8 +29,8 @@ struct Demand {
 struct AppliedLimit {
     const RateLimit* rate;  // one of these two is null
     const QuotaLimit* quota;
-    const NamedLimit* named;  // null unless `which` is Limit::named
-    std::uint64_t units;      // what the check counts toward it
+    const NamedLimit* named;         // null unless `which` is Limit::named
+    std::uint64_t units;             // what the check counts toward it
     std::uint64_t overage_in_force;  // of a quota
     Limit which;
     bool is_shared;  // counted for the account, and not for the key

@@ -20,9 +20,9 @@ struct Payer {
     const QuotaLimit* quota = nullptr;
     const NamedLimit* named = nullptr;
     std::int64_t units = 0;
-    Timestamp window_end{};    // if unset, it follows from `standing`
+    Timestamp window_end{};     // if unset, it follows from `standing`
     std::uint64_t overage = 0;  // in force
-    QuotaStanding standing{};  // Overdrafts::pay sets it for the answer
+    QuotaStanding standing{};   // Overdrafts::pay sets it for the answer
 };
 
 // CountedUse::terms of a check that they have paid. If it took any units, it is overdrawn, and the
