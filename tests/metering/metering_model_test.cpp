@@ -269,7 +269,7 @@ TEST_CASE("a receipt returns no credits that were spent before its check", "[fig
 TEST_CASE("after a downgrade, a receipt frees only room in the lower limit", "[figures]") {
     const auto [limit, credits, from_plan, overage] =
         GENERATE(table<std::int64_t, std::string, std::string, std::string>(
-            {{400, "100", "160", "0"}, {230, "0", "30", "30"}, {150, "0", "0", "60"}}));
+            {{400, "0", "160", "0"}, {230, "100", "30", "30"}, {150, "100", "0", "60"}}));
     EitherKind story(GENERATE(false, true));
     story.monthly("free", limit);
     story.monthly("pro", 1000).choose("pro");
@@ -278,7 +278,7 @@ TEST_CASE("after a downgrade, a receipt frees only room in the lower limit", "[f
     story.units(Act::charge, 200).choose("free");
     story.units(Act::charge, 160);
     story.units(Act::take_back, 0);
-    story.shows({{story.credits(), credits},
+    story.shows({{story.line(0, "free", "fromCredits"), credits},
                  {story.line(0, "pro", "fromPlan"), "200"},
                  {story.line(0, "free", "fromPlan"), from_plan},
                  {story.line(0, "free", "overage"), overage}});
