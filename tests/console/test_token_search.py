@@ -94,7 +94,7 @@ class TokenSearch(BrowserCase):
         page = self.watched("#/connect")
         form = page.locator("form", has=page.locator(".masked"))
         form.get_by_role("textbox").first.fill(token)
-        self.enter_unknown(page, form.get_by_role("textbox").nth(1))
+        self.enter_unknown(page, form.locator("[list=scope-names]"))
 
     def test_a_search_survives_back_and_can_be_shared_once_it_finds_something(self):
         self.key(name="Shareable")
