@@ -253,6 +253,10 @@ std::optional<std::uint64_t> AdminDoor::revision_in_path(const Exchange& exchang
 OrProblem<std::unique_ptr<Submission>> AdminDoor::submission(
     const Exchange& exchange, const Caller& caller, Command&& command, Remarks remarks,
     std::optional<std::uint64_t> revision) const {
+    // A portal session gets no warnings, so it must not believe that this condition protects it.
+    if (caller.portal && remarks.refuses_warnings)
+        return RequestProblem(
+            std::vector{FieldFault{"/refuseWarnings", FieldProblem::unknown_field, {}}});
     std::unique_ptr<Submission> submission = submission_of(exchange, caller, std::move(command));
     submission->reason = reason_of(caller, std::move(remarks.reason));
     submission->force = remarks.force;
