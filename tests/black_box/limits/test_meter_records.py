@@ -78,7 +78,7 @@ class Past(MeterSteps, TerminalCase):
         table = self.cli("explain", key.id, "--meter", "texts=10", "-o", "table").stdout
         self.assertRegex(table, r"(?s)meter emails are denied.*failed .*texts: 9 left")
         (listed,) = self.expect(self.root.get(f"/v1/workspaces/{home}/keys?health=true"))["items"]
-        share = {"used": 15, "total": 15, "percent": 100, "limitName": "mail"}
+        share = {"used": 15, "total": 15, "included": 10, "percent": 100, "limitName": "mail"}
         self.assertEqual(listed["health"]["account"]["quota"], share)
         self.used(key.id, {"quota_exceeded": 1})
         events = self.expect(self.root.get(f"/v1/keys/{key.id}/events?uses=true"))["items"]

@@ -48,7 +48,7 @@ SEARCHES = {
     "create key": "docs/reference/api/keys.html#createKey",
     "How do I create a key": "docs/reference/api/keys.html#createKey",
     "pagination": "docs/reference/conventions.html#pagination",
-    "overage": "docs/build/meters.html#overage",
+    "overage": "docs/build/limits.html#overage",
     "revoking keys": "docs/reference/api/keys.html#revokeKey",
     "rate limit": "docs/build/limits.html",
     "backup": "docs/operate/backup.html",

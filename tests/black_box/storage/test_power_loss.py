@@ -23,7 +23,8 @@ class PowerLoss(BackupCase):
         """What is not synced is gone: the last event from its place, not its entry of the Raft log."""
         self.lost.kill()
         log = max((self.lost.data / "ledger").glob("*.log"))
-        for start in reversed(record_starts(log.read_bytes())):
+        # The event may not have reached the file. The last record is then its entry, which is synced.
+        for start in (log.stat().st_size, *reversed(record_starts(log.read_bytes()))):
             log.write_bytes(log.read_bytes()[:start])
             said = run_program("audit", "verify", "--data", self.lost.data)
             self.assertEqual(said.returncode, 0, said.stderr)
