@@ -254,9 +254,12 @@ class CustomerLimits:
             if not any(is_strictest(limit, due, also, limit_within) for limit in limits):
                 yield WITHIN_LIMITS, f"a customer's new key escapes the {kind}"
             shared = [named] if named else [self._account_of(each) for each in sources]
-            if plan and not named and all(s.get("plan") != plan["slug"] for s in sources):
-                # The company has granted a new plan, which need not have this kind of limit.
-                shared = [one for one in shared if one and one["id"] not in self.servers_accounts]
+            if plan and not named:
+                # The session's plan need not have this kind of limit, and also replaces the plans
+                # of the accounts in which the server has put keys of other plans.
+                kept = {s.get("account") for s in sources if s.get("plan") == plan["slug"]}
+                replaced = self.servers_accounts - kept
+                shared = [one for one in shared if one and one["id"] not in replaced]
             if not due and not any(account and account[kind] for account in shared):
                 self.unlimited.add((key["id"], kind))
         if key["rateLimit"] and not self._shares_rate_limit(key):
