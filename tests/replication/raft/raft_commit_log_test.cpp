@@ -229,10 +229,13 @@ TEST_CASE("who stops does not wait for events that are on their way into the led
 TEST_CASE("what one of three commits all come to show, in the same bytes") {
     Trio given;
     for (std::uint32_t i = 2; i < 12; ++i) given.commit(new_key(i));
+    // The disk thread writes the log, so the tables can be ahead of it or behind it.
     const auto all_show = [&] {
         const std::uint64_t size = given.log(*given.leader()).next_seq();
-        return given.log(0).next_seq() == size && given.log(1).next_seq() == size &&
-               given.log(2).next_seq() == size;
+        for (std::size_t i = 0; i < 3; ++i)
+            if (given.log(i).next_seq() != size || given.node(i).tables.applied() + 1 != size)
+                return false;
+        return true;
     };
     REQUIRE(run_until(given.context, [&] { return given.leader() && all_show(); }));
     for (std::uint64_t seq = 0; seq < given.log(0).next_seq(); ++seq)
