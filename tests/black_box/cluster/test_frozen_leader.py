@@ -5,7 +5,9 @@ Its connections stand, so that nothing but its silence tells.
 
 import secrets
 import signal
+import time
 
+from harness.cases import wait_past
 from harness.cluster import LEASE_TIMEOUTS, quick_election, settled
 from harness.cluster_cases import ClusterCase
 from harness.program import PATIENCE, Deadline, eventually, in_threads
@@ -18,6 +20,13 @@ SOON = 2.5 * PATIENCE
 
 class FrozenLeader(ClusterCase):
     arguments = quick_election("the tests time the election after a pause", ELECTION_SECONDS)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        # A voter says twice in each election timeout that it is there. Until a new node has heard
+        # that, it takes the voter for an older program, whose silence means nothing.
+        wait_past(time.time() + 2 * ELECTION_SECONDS)
 
     def setUp(self):
         self.find_roles()
