@@ -203,6 +203,8 @@ class EventReports(ReportCase):
         used_at = self.document(key.id)["lastUsedAt"]
         client = self.server.client(author.token)
         revoked = self.expect(client.post(f"/v1/keys/{key.id}:revoke", {"reason": "leaked, \"x\""}))
+        # The report counts the checks of later milliseconds.
+        wait_past(seconds_of(revoked["revokedAt"]))
         for _ in range(3):
             self.assertEqual(self.code(key.token), "revoked")
         quiet = self.key(home)

@@ -7,10 +7,11 @@ import json
 import os
 import random
 import subprocess
+import time
 
 from edges import reports
 from harness.budget import SEED
-from harness.cases import MovedClockCase, rfc3339
+from harness.cases import MovedClockCase, rfc3339, wait_past
 from harness.moved_clock import DAY, HOUR
 from harness.program import BINARY, eventually
 from harness.stand_in import StandInCase
@@ -88,6 +89,8 @@ class Model(BillingCase):
             self.assertTrue(self.verify(key.token, durable=True, cost=cost)["valid"])
             self.assertFalse(self.verify(key.token, environment="other")["valid"])
             note(key.id, allowed=1, denied=1, cost=cost)
+            # The denial is recorded later, so only its time can place it before the move.
+            wait_past(time.time())
             choices = {"owner": ["ada", "bo", "cy"], "account": self.accounts}
             field = self.random.choice(list(choices))
             change = {field: self.random.choice([None, *choices[field]])}
