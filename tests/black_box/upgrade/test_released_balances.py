@@ -5,10 +5,11 @@ They do so side by side and after an upgrade, in the highest format of the relea
 
 import collections
 import random
+import re
 import tempfile
 import time
 import unittest
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from harness.budget import SEED, budget
@@ -121,9 +122,9 @@ class Billing:
         items = self.read(f"{HOME}/statements?endedAfter={rfc3339(QUIET_MOMENT)}", node)["items"]
         return {item["id"]: item for item in items}
 
-    def end_month(self) -> None:
+    def end_month(self, move_clock: Callable[[int], None] | None = None) -> None:
         expected = len(self.final_statements(self.nodes[0])) + len(self.keys)
-        self.clock.move(30 * DAY)
+        (move_clock or self.clock.move)(30 * DAY)
 
         def are_posted() -> bool:
             return all(len(self.final_statements(node)) == expected for node in self.nodes)
@@ -237,10 +238,21 @@ class Leaders(Billing):
 
 class MixedCluster(Leaders):
     def end_month_under(self, node: Server) -> None:
-        """A leader steps down if it sees the clock jump before it hears that the other's has."""
+        """A leader that sees the clock jump first hands over, so the other node must see it first."""
+        other = next(one for one in self.nodes if one is not node)
+
+        def knows_of_jump() -> bool:
+            return re.findall(r"own_clock_skew_(\w+)", other.log_tail())[-1:] == ["detected"]
+
+        def move_clock(seconds: int) -> None:
+            eventually(lambda: not knows_of_jump(), SECONDS, "the end of the last jump")
+            with node.paused():
+                self.clock.move(seconds)
+                eventually(knows_of_jump, SECONDS, "the jump")
+
         for _ in range(8):
             term = self.hand_over(node)
-            self.end_month()
+            self.end_month(move_clock)
             if self.hand_over(node) == term:
                 return
         self.fail(f"the node never led throughout a month's end:\n{node.log_tail()}")

@@ -19,6 +19,12 @@ class BesideAFullNode(Rolling):
         key = self.key(owner="globex")
         self.wait_for_format(6)
         self.restart(edge, RELEASE)
+        # The edge records its start, and with it its format, a moment after it begins to serve.
+        eventually(
+            lambda: any(node["format"] == 6 for node in self.status(voter)["nodes"]),
+            SECONDS,
+            "the edge's older format",
+        )
         self.assertEqual(self.code(edge, key.token), "valid")
         create = "POST", f"/v1/workspaces/{WORKSPACE}/plans", PLAN
         for change in (
