@@ -238,7 +238,7 @@ class Leaders(Billing):
 
 class MixedCluster(Leaders):
     def end_month_under(self, node: Server) -> None:
-        """A leader that sees the clock jump first hands over, so the other node must see it first."""
+        """A leader that sees the clock jump first hands over, so the other must be first."""
         other = next(one for one in self.nodes if one is not node)
 
         def knows_of_jump() -> bool:
