@@ -162,8 +162,13 @@ class SingleServer(StallCase, HostedServerCase, EdgeCase):
             answer = check(self.server, served)
             self.assertEqual(outcome(answer), (200, "valid"))
             self.assertIsNotNone(answer.header("X-Ledger-Stale"))
-            readiness = self.expect(get(self.server, "/readyz?verbose=true"), 503)
-            self.assertEqual(readiness["reason"], "disk_stalled", readiness)
+
+            def names_the_disk() -> bool:
+                readiness = self.expect(get(self.server, "/readyz?verbose=true"), 503)
+                return bool(readiness["reason"] == "disk_stalled")
+
+            # The reason comes from the node's last published status.
+            eventually(names_the_disk, 2, "the stalled disk as the reason")
             eventually(lambda: is_stale(edge), 10, "a stale edge")
 
         self.assert_never_valid_until_revoked(doomed, self.server, edge)
