@@ -22,6 +22,7 @@ class Plan:
     overdraft: int = 0
     for_owners: bool = False  # who are customers with statements, and not plain accounts
     is_named: bool = False  # then it has two rate limits and two quotas
+    named_overage: int = 0  # then its one quota is a named limit
 
     def body(self) -> dict[str, Any]:
         body: dict[str, Any] = {"slug": self.slug}
@@ -30,6 +31,9 @@ class Plan:
             body["quota"] = {"limit": self.per_month, "window": "month"}
         if self.overdraft:
             body["quota"]["overdraft"] = self.overdraft
+        if self.named_overage:
+            monthly = {"kind": "quota", "meter": "cost", "overage": self.named_overage}
+            body["namedLimits"] = {"monthly": monthly | body.pop("quota")}
         if not self.is_named:
             return body
         rate = {"kind": "rate", "meter": METER, **body["rateLimit"]}

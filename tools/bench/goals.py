@@ -12,7 +12,7 @@ from typing import Any
 
 from background.report import setup_name
 from common import percentile, table
-from guards.figures import FIGURES
+from guards.figures import FIGURES, TUTORIAL_FIGURES
 
 Document = dict[str, Any]
 Read = Callable[[Document], float]
@@ -220,6 +220,10 @@ GOALS = (
         Bound("applications", one.title, at("rounds", pick=one.median), one.least, one.most)
         for one in FIGURES
         if one.least or one.most
+    ),
+    *(
+        Bound("tutorial", one.title, at("rounds", pick=one.median), one.least)
+        for one in TUTORIAL_FIGURES
     ),
     Bound("replay", "events a second on one core", median("keyledger", "events/s"), least=600_000),
     *(

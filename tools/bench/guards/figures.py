@@ -7,8 +7,11 @@ from dataclasses import dataclass
 from guards.programs import ASGI, GO, NGINX, NODE, NODE_FETCH, RELEASE, WSGI
 from guards.rounds import Rounds
 
-SERVER = "server"
+SERVER, PAID, UNBATCHED = "server", "server, quotas", "server, no batches"
 OPEN, GUARDED, QUOTA, REDIS, RELEASED = "open", "keyledger", "exact quota", "Redis", RELEASE
+KEYED, OVERAGE, OVERDRAWN = "with an Idempotency-Key", "named quota with overage", "overdraft"
+# These count a quota too. The first syncs before it answers, and the second once a second.
+REDIS_EXACT, REDIS_LATE = "Redis, always", "Redis, everysec"
 HEADERS = "limit headers alone"  # No guard that sends them can be faster.
 # Of the unguarded throughput. These applications are also measured with Redis and exact quotas.
 SHARES = {NODE: 0.8, GO: 0.6, ASGI: 0.75}
@@ -62,10 +65,22 @@ FIGURES = (
     *(Figure(name, f"{HEADERS} / open", ratios(HEADERS, OPEN)) for name in SHARES),
     *(Figure(name, "keyledger / Redis", ratios(GUARDED, REDIS), 1.0) for name in SHARES),
     *(Figure(name, "exact quota / plain key", ratios(QUOTA, GUARDED), 0.7) for name in SHARES),
+    *(Figure(name, "exact quota / Redis", ratios(QUOTA, REDIS_EXACT)) for name in SHARES),
     Figure(SERVER, "checks a second in batches / Redis", ratios(GUARDED, REDIS), 1.5),
     Figure(SERVER, "Redis's CPU time for a check / ours", ratios(REDIS, GUARDED, "store_us")),
+    Figure(PAID, "exact, checks a second / Redis", ratios(QUOTA, REDIS_EXACT), 1.5),
+    Figure(PAID, "exact, CPU time / Redis", ratios(QUOTA, REDIS_EXACT, "store_us"), most=1.0),
+    Figure(PAID, f"exact, {KEYED} / Redis", ratios(KEYED, REDIS_EXACT), 1.0),
+    Figure(PAID, "exact, p99 of a batch / Redis", ratios(QUOTA, REDIS_EXACT, "p99"), most=1.5),
+    Figure(PAID, f"{OVERAGE} / exact", ratios(OVERAGE, QUOTA), 0.9),
+    Figure(PAID, "overdraft / Redis", ratios(OVERDRAWN, REDIS_LATE)),
+    Figure(UNBATCHED, "exact, checks a second / Redis", ratios(QUOTA, REDIS_EXACT), 0.9),
     *(
         Figure(alone(name), f"added latency / {RELEASE}", latency_ratios, most=1.0)
         for name in COMPARED_WITH_RELEASE
     ),
+)
+TUTORIAL_FIGURES = tuple(
+    Figure(name, "exact quota / Redis", ratios(QUOTA, REDIS_EXACT), least)
+    for name, least in ((NODE, 1.2), (GO, 1.0))
 )

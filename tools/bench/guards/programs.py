@@ -100,7 +100,7 @@ def with_redis(name: str, store: InRedis) -> Command:
     else:
         python = ["env", f"PYTHONPATH={REDIS_CLIENTS / 'pypi'}", PYTHON, "-B"]
         start = [*python, source.with_suffix(".py")]
-    return lambda port: [*start, port, store.redis.port, store.script]
+    return lambda port: [*start, port, store.redis.port, *store.call]
 
 
 def batch_sender(directory: pathlib.Path) -> pathlib.Path:

@@ -4,7 +4,7 @@ import statistics
 
 from common import print_table, short, spread
 
-from guards.figures import FIGURES, GUARDED, RELEASED, SERVER, Figure, added_latency
+from guards.figures import FIGURES, GUARDED, PAID, RELEASED, SERVER, Figure, added_latency
 from guards.rounds import Round, Rounds
 
 SATURATED = 0.9
@@ -37,10 +37,13 @@ def print_costs(rounds: dict[str, Rounds]) -> None:
         if figure not in ones[0]:
             return "-"
         value = median(ones, figure)
+        if figure == "p99":
+            return str(short(1000 * value))
         return f"{value:.0%}" if figure.endswith("busy") else str(short(value))
 
     columns = {
         "a second": "per_second",
+        "p99 ms": "p99",
         "CPU us": "us",
         "busy": "busy",
         "store's CPU us": "store_us",
@@ -54,9 +57,9 @@ def print_costs(rounds: dict[str, Rounds]) -> None:
     ]
     print()
     print_table(["application", "case", *columns], rows)
-    if SERVER in rounds:
+    if any(name.startswith(SERVER) for name in rounds):
         print(f'\nFor "{SERVER}", the application is the load generator.')
-    for case, ones in rounds.get(SERVER, {}).items():
+    for case, ones in (rounds.get(SERVER, {}) | rounds.get(PAID, {})).items():
         if median(ones, "store_busy") < SATURATED or median(ones, "busy") > SATURATED:
             print(f"**The load may not have saturated {case}: compare the stores' CPU times.**")
 

@@ -25,7 +25,8 @@ APPLICATION_CORE = SERVER_CORE
 # Longer than keyledger takes to begin recording a check.
 QUIET_SECONDS, QUIET_SHARE = 0.12, 0.1
 # Enough that the server never waits, in batches of half an application's connections.
-BATCH_CONNECTIONS, BATCH_DEPTH = 4, 50
+IN_BATCHES = ("-connections", "4", "-depth", "50")
+ONE_BY_ONE = ("-connections", "32", "-depth", "1")  # as behind a gateway
 # V8 compiles on the application's only core. Until it is done, requests cost several times as much.
 NODE_WARM_UPS = 5
 LIMIT_HEADERS = {b"ratelimit", b"ratelimit-policy"} | {
@@ -58,6 +59,7 @@ def wait_until_quiet(*processes: Process) -> None:
 
 def checked(store: Store, load: Callable[[], Round]) -> Round:
     """Ends once the store has recorded the checks, so that this round bears their whole cost."""
+    store.prepare()
     before, cpu = store.counts(), cpu_seconds(store.process)
     result = load()
     wait_until_quiet(store.process)
@@ -143,13 +145,23 @@ class Requests:
 class Batches:
     """batches.go asks the store from the applications' core, so the store has one to itself."""
 
-    def __init__(self, sender: pathlib.Path, tokens: pathlib.Path, store: Store) -> None:
+    def __init__(
+        self, sender: pathlib.Path, tokens: pathlib.Path, store: Store, *flags: str
+    ) -> None:
         self.store = store
-        self.command: list[object] = [sender, tokens, BATCH_CONNECTIONS, BATCH_DEPTH]
+        self.command: list[object] = [sender, *flags]
         if isinstance(store, InRedis):
-            self.command += [store.redis.port, store.script]
+            self.command += [tokens, store.redis.port, *store.call]
         else:
-            self.command.append(store.server.port)
+            self.command += ["-caller", store.caller, tokens, store.server.port]
+
+    def warm_up(self, checks: int) -> "Batches":
+        """A customer's first check of a month costs more than later ones."""
+        self.store.prepare()
+        while checks > 0:
+            checks -= int(self.load()["requests"])
+        wait_until_quiet(self.store.process)
+        return self
 
     def load(self) -> Round:
         result: Round = json.loads(run(pinned(APPLICATION_CORE, self.command)))
