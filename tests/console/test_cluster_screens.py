@@ -96,7 +96,8 @@ class OnAFollower(BrowserCase):
         expect(made.or_(replace)).to_be_visible()
         if replace.is_visible():
             replace.click()
-        expect(made).to_be_visible()
+        # A new token ends the old one, so the new leader waits out the absent node's read lease.
+        expect(made, SLOW_SECONDS).to_be_visible()
         found = self.server.client(self.leader.root_token).get(
             "/v1/workspaces/hostreach/keys?q=Patient"
         )
