@@ -295,6 +295,7 @@ add_library(http STATIC
     api/webhooks/webhook_handlers.cpp
     api/workspaces/workspace_handlers.cpp
     application.cpp
+    check_service.cpp
     body_memory.cpp
     door/admin_change.cpp
     door/admin_door.cpp
@@ -324,6 +325,7 @@ add_library(http STATIC
     edge_application.cpp
     request_recorder.cpp
     forward/check_forwarder.cpp
+    forward/check_list.cpp
     forward/follower_requests.cpp
     forward/leader.cpp
     forward/member_route.cpp

@@ -8,7 +8,6 @@
 #include "http/responses/check_counts.hpp"
 #include "http/responses/transport_answer.hpp"
 #include "http/server/server.hpp"
-#include "http/verify_batch.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/text.hpp"
@@ -157,11 +156,16 @@ void Application::record(const Routed& routed, Exchange& exchange) const {
 }
 
 // In every answer, whoever made it.
-void Application::finish(const Exchange& exchange) const {
+void Application::add_headers(const Exchange& exchange) const {
     append_common_headers(exchange);
     if (!handlers_.node.quarantine.empty()) {
         append_header(exchange.response.headers, "X-Ledger-Quarantine", handlers_.node.quarantine);
     }
+}
+
+void Application::finish(OpenRequest& open) const {
+    record(open.routed, open.exchange);
+    add_headers(open.exchange);
 }
 
 // True if the request is answered: it is none that a check can be made of, or none may be made.
@@ -175,40 +179,17 @@ bool Application::refuse_data(DataRoute route, Exchange& exchange) const {
     return true;
 }
 
-Service::Later Application::answer(const Request& request, Response& response) {
-    Waiting waiting{.routed = route(request.method, request.path),
-                    .exchange = exchange(request, response),
-                    .progress = {}};
-    if (is_verify_batch(waiting.routed)) {
-        if (Later later; answer_verify_batch(*this, data_, waiting.exchange, later)) {
-            finish(waiting.exchange);
-            return later;
-        }
-    }
-    waiting.exchange.portal = waiting.routed.portal;
-    waiting.exchange.trail.holds = waiting.routed.row ? HoldUses::always : HoldUses::of_bound_keys;
-    try {
-        if (answer_now(waiting)) {
-            record(waiting.routed, waiting.exchange);
-            finish(waiting.exchange);
-            return {};
-        }
-    } catch (const std::exception&) {
-        append_common_headers(waiting.exchange);  // as in answer_later()
-        throw;
-    }
-    return answer_later(std::move(waiting));
-}
-
-bool Application::answer_now(Waiting& waiting) {
-    const Routed& routed = waiting.routed;
-    Exchange& now = waiting.exchange;
+bool Application::answer_now(OpenRequest& open) {
+    const Routed& routed = open.routed;
+    Exchange& now = open.exchange;
+    now.portal = routed.portal;
+    now.trail.holds = routed.row ? HoldUses::always : HoldUses::of_bound_keys;
     if (routed.row && routed.row->dispatch.to != Dispatch::To::this_node_at_once) return false;
     if (header(now.request, at_least_header)) return false;
     switch (routed.kind) {
         case Routed::Kind::data:
             return refuse_data(routed.data, now) ||
-                   data_.answer_now(routed.data, routed.rest, now, waiting.progress);
+                   data_.answer_now(routed.data, routed.rest, now, open.progress);
         case Routed::Kind::row:
             now.captures = routed.captures;
             routed.row->handler({handlers_, now, nullptr});
@@ -257,23 +238,26 @@ asio::awaitable<bool> Application::reach(Exchange& exchange) {
     co_return reached;
 }
 
+asio::awaitable<void> Application::wait_until_shown(std::uint64_t seq) {
+    co_await signal_.wait(seq, shown_wait);
+}
+
 // Every request that waits is recorded here, however it ends.
-asio::awaitable<void> Application::answer_later(Waiting waiting) {
-    const Routed& routed = waiting.routed;
+asio::awaitable<void> Application::answer_later(OpenRequest& open) {
+    const Routed& routed = open.routed;
     const CheckStopwatch stopwatch(routed.kind == Routed::Kind::data &&
                                    routed.data != DataRoute::errors);
-    Exchange& now = waiting.exchange;
+    Exchange& now = open.exchange;
     now.captures = routed.captures;
     try {
         bool is_answered = false;
         if (routed.row) is_answered = co_await answer_elsewhere(*routed.row, now);
         if (!is_answered) {
-            co_await answer_here(waiting);
-            // A use that the leader committed is answered once this node shows it too.
-            if (now.seq > tables_.applied()) co_await signal_.wait(now.seq, shown_wait);
-            if (waiting.progress.charge) co_await DataPlane::deliver(now, waiting.progress);
+            co_await answer_here(open);
+            if (now.seq > tables_.applied()) co_await wait_until_shown(now.seq);
+            if (open.progress.charge) co_await DataPlane::deliver(now, open.progress);
             if (routed.row) compress_for_console(now.request, now.response);
-            finish(now);
+            add_headers(now);
         }
     } catch (const std::exception& failure) {
         describe_interruption(now, failure);
@@ -293,7 +277,7 @@ asio::awaitable<bool> Application::answer_elsewhere(const Route& row, Exchange& 
     if (row.access.who == AccessRule::Who::github)
         is_admitted = co_await handlers_.leaks.admit_github(exchange);
     if (!is_admitted) {
-        finish(exchange);
+        add_headers(exchange);
         co_return true;
     }
     if (!row.dispatch.needs_read_lease) exchange.read_leases = nullptr;
@@ -308,7 +292,7 @@ asio::awaitable<bool> Application::forward(const Route& row, Exchange& exchange)
     const auto room = body_memory_.reserve(BodyMemory::Work::forward, row, exchange.request);
     if (!room) {
         answer_transport_fault(exchange, TransportFault::no_room_for_body);
-        finish(exchange);
+        add_headers(exchange);
         co_return true;
     }
     const auto why = co_await answer_by_leader(exchange, row.dispatch.deadline);
@@ -317,7 +301,7 @@ asio::awaitable<bool> Application::forward(const Route& row, Exchange& exchange)
         exchange.seq = tables_.applied();
         if (!row.changes()) co_return false;
         answer_problem(exchange, Rejection{Refusal::upgrade_unfinished});
-        finish(exchange);
+        add_headers(exchange);
         co_return true;
     }
     if (!why) {
@@ -338,7 +322,7 @@ asio::awaitable<bool> Application::forward(const Route& row, Exchange& exchange)
     } else {
         answer_unavailable(exchange, *why);
     }
-    finish(exchange);
+    add_headers(exchange);
     co_return true;
 }
 
@@ -365,9 +349,9 @@ asio::awaitable<void> Application::run(const Route& row, Exchange& exchange) {
     if (rule.is_logged) record_export(handlers_.door, row, exchange, *caller);
 }
 
-asio::awaitable<void> Application::answer_here(Waiting& waiting) {
-    const Routed& routed = waiting.routed;
-    Exchange& exchange = waiting.exchange;
+asio::awaitable<void> Application::answer_here(OpenRequest& open) {
+    const Routed& routed = open.routed;
+    Exchange& exchange = open.exchange;
     const bool reached = co_await reach(exchange);
     if (!reached) co_return;
     // Thrown away when it came, since its sender was not known here yet.
@@ -378,7 +362,7 @@ asio::awaitable<void> Application::answer_here(Waiting& waiting) {
     switch (routed.kind) {
         case Routed::Kind::data:
             if (!refuse_data(routed.data, exchange)) {
-                co_await data_.answer(routed.data, routed.rest, exchange, waiting.progress);
+                co_await data_.answer(routed.data, routed.rest, exchange, open.progress);
             }
             break;
         case Routed::Kind::row:
@@ -415,7 +399,7 @@ void Application::refuse(TransportFault fault, const Request& request, Response&
     now.portal = routed.portal;
     answer_transport_fault(now, fault, is_too_large ? limit_of(routed.body) : 0);
     record(routed, now);
-    finish(now);
+    add_headers(now);
 }
 
 }}  // namespace keyledger::http

@@ -2,10 +2,10 @@
 // The server's own side of HTTP: from a request to the handler that answers it.
 
 #include "http/body_memory.hpp"
+#include "http/check_service.hpp"
 #include "http/handlers.hpp"
 #include "http/router.hpp"
 #include "http/server/body_budget.hpp"
-#include "http/server/service.hpp"
 #include "http/verify/data_plane.hpp"
 #include "replication/commit/applied_signal.hpp"
 #include "replication/disk/disk_level.hpp"
@@ -26,7 +26,7 @@ struct ApplicationLimits {
 };
 
 // One for all HTTP threads. What it is made of outlives it.
-class Application final : public Service {
+class Application final : public CheckService {
 public:
     Application(const Tables& tables, AppliedSignal& signal, DataPlane& data, AdminDoor& door,
                 ProofSources proofs, BackupSources backups, const PortalSessions& portals,
@@ -34,7 +34,6 @@ public:
 
     std::size_t body_bytes_max(const Request& request) const override;
     BodyAllowance allow_body(const Request& request) override;
-    Later answer(const Request& request, Response& response) override;
     void refuse(TransportFault fault, const Request& request, Response& response) override;
 
     // Answers a GET without authenticating or recording it. Only for a program that has the
@@ -84,17 +83,15 @@ public:
     void stop_feeds() { handlers_.feeds.stop(); }
 
 private:
-    // A request that could not be answered at once, and what is known of it by now.
-    struct Waiting {
-        Routed routed;
-        Exchange exchange;
-        CheckProgress progress;
-    };
-    Exchange exchange(const Request& request, Response& response) const;
+    DataPlane& data() override { return data_; }
+    Exchange exchange(const Request& request, Response& response) const override;
+    bool answer_now(OpenRequest& open) override;
+    boost::asio::awaitable<void> answer_later(OpenRequest& open) override;
+    boost::asio::awaitable<void> wait_until_shown(std::uint64_t seq) override;
+    void finish(OpenRequest& open) const override;
+
     bool refuse_data(DataRoute route, Exchange& exchange) const;
     void answer_unrouted(const Routed& routed, Exchange& exchange) const;
-    bool answer_now(Waiting& waiting);
-    boost::asio::awaitable<void> answer_later(Waiting waiting);
     boost::asio::awaitable<bool> answer_elsewhere(const Route& row, Exchange& exchange);
     boost::asio::awaitable<bool> forward(const Route& row, Exchange& exchange);
     boost::asio::awaitable<void> run(const Route& row, Exchange& exchange);
@@ -102,9 +99,9 @@ private:
     std::size_t body_bytes_max(const Routed& routed, const Request& request) const;
     std::size_t limit_of(BodyRead body) const;
     bool may_send_body(const Routed& routed, const Request& request) const;
-    boost::asio::awaitable<void> answer_here(Waiting& waiting);
+    boost::asio::awaitable<void> answer_here(OpenRequest& open);
     void record(const Routed& routed, Exchange& exchange) const;
-    void finish(const Exchange& exchange) const;
+    void add_headers(const Exchange& exchange) const;
 
     const Tables& tables_;
     AppliedSignal& signal_;

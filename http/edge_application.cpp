@@ -6,7 +6,6 @@
 #include "http/responses/messages.hpp"
 #include "http/responses/transport_answer.hpp"
 #include "http/server/server.hpp"
-#include "http/verify_batch.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/text.hpp"
 
@@ -42,12 +41,6 @@ void answer_missing_route(Exchange& exchange) {
     std::string& body = exchange.response.body;
     if (const std::size_t at = body.find(detail); at != std::string::npos)
         body.insert(at + detail.size(), advice);
-}
-
-void finish_at_edge(const Routed& routed, const Exchange& exchange) {
-    if (routed.kind == Routed::Kind::data && routed.data != DataRoute::errors)
-        check_counts.count_if_unanswered(exchange);
-    append_common_headers(exchange);
 }
 
 }  // namespace
@@ -89,35 +82,26 @@ Exchange EdgeApplication::exchange(const Request& request, Response& response) c
             .read_leases = &edge_.lease()};
 }
 
-Service::Later EdgeApplication::answer(const Request& request, Response& response) {
-    Waiting waiting{route(request.method, request.path), exchange(request, response)};
-    if (is_verify_batch(waiting.routed)) {
-        if (Later later; answer_verify_batch(*this, edge_.data(), waiting.exchange, later)) {
-            append_common_headers(waiting.exchange);
-            return later;
-        }
-    }
-    try {
-        if (answer_now(waiting)) {
-            finish_at_edge(waiting.routed, waiting.exchange);
-            return {};
-        }
-    } catch (const std::exception&) {
-        append_common_headers(waiting.exchange);  // the 500 and its log line need the request ID
-        throw;
-    }
-    ++waiting_;
-    waiting.counted.reset(&waiting_);
-    return answer_later(std::move(waiting));
+void EdgeApplication::finish(OpenRequest& open) const {
+    if (open.routed.kind == Routed::Kind::data && open.routed.data != DataRoute::errors)
+        check_counts.count_if_unanswered(open.exchange);
+    append_common_headers(open.exchange);
 }
 
-bool EdgeApplication::answer_now(Waiting& waiting) {
-    const Routed& routed = waiting.routed;
-    Exchange& now = waiting.exchange;
+bool EdgeApplication::answer_now(OpenRequest& open) {
+    if (try_to_answer(open)) return true;
+    ++waiting_;
+    open.counted.reset(&waiting_);
+    return false;
+}
+
+bool EdgeApplication::try_to_answer(OpenRequest& open) {
+    const Routed& routed = open.routed;
+    Exchange& now = open.exchange;
     if (routed.kind == Routed::Kind::data) {
         if (!takes_json(routed.data) || has_body_type(now.request, json_content_type))
             return edge_.standing().may_check() && !header(now.request, edge_at_least_header) &&
-                   edge_.data().answer_now(routed.data, routed.rest, now, waiting.progress);
+                   edge_.data().answer_now(routed.data, routed.rest, now, open.progress);
         answer_problem(now, ApiError::unsupported_media_type);
     } else if (is_billing(routed)) {
         return false;
@@ -159,15 +143,15 @@ asio::awaitable<bool> EdgeApplication::reach(Exchange& exchange) {
     co_return is_reached;
 }
 
-asio::awaitable<void> EdgeApplication::answer_later(Waiting waiting) {
-    const Routed& routed = waiting.routed;
+asio::awaitable<void> EdgeApplication::answer_later(OpenRequest& open) {
+    const Routed& routed = open.routed;
     const CheckStopwatch stopwatch(routed.kind == Routed::Kind::data &&
                                    routed.data != DataRoute::errors);
-    Exchange& now = waiting.exchange;
+    Exchange& now = open.exchange;
     try {
         if (!edge_.standing().is_admitted) co_await edge_.wait_for_first_lease();
         const bool is_reached = co_await reach(now);
-        if (!is_reached) co_return finish_at_edge(routed, now);
+        if (!is_reached) co_return finish(open);
         if (!edge_.standing().may_check()) {
             answer_unavailable(now, ApiError::stale);
         } else if (now.request.body_discarded && body_bytes_max(routed, now.request) > 0) {
@@ -180,14 +164,14 @@ asio::awaitable<void> EdgeApplication::answer_later(Waiting waiting) {
             co_await pass_charge(edge_.upstream(), edge_.authenticator(), edge_.tables(), address,
                                  now);
         } else if (routed.data == DataRoute::errors) {
-            edge_.data().answer_now(routed.data, routed.rest, now, waiting.progress);
+            edge_.data().answer_now(routed.data, routed.rest, now, open.progress);
         } else {
-            co_await edge_.data().answer(routed.data, routed.rest, now, waiting.progress);
-            if (waiting.progress.charge) co_await DataPlane::deliver(now, waiting.progress);
+            co_await edge_.data().answer(routed.data, routed.rest, now, open.progress);
+            if (open.progress.charge) co_await DataPlane::deliver(now, open.progress);
         }
-        finish_at_edge(routed, now);
+        finish(open);
     } catch (const std::exception&) {
-        append_common_headers(now);  // as in answer()
+        append_common_headers(now);  // as in CheckService::answer
         throw;
     }
 }

@@ -2,23 +2,22 @@
 // The routes of a light edge: checks, charges, health and metrics. All others get 404.
 
 #include "http/body_memory.hpp"
+#include "http/check_service.hpp"
 #include "http/edge/light_edge.hpp"
 
 #include <atomic>
 #include <functional>
-#include <memory>
 
 namespace keyledger { inline namespace http {
 
 // One serves all HTTP threads, for one run of the edge.
-class EdgeApplication final : public Service {
+class EdgeApplication final : public CheckService {
 public:
     EdgeApplication(LightEdge& edge, const BodyMemory& bodies, std::size_t body_bytes_max,
                     std::function<std::string()> metrics);
 
     std::size_t body_bytes_max(const Request& request) const override;
     BodyAllowance allow_body(const Request& request) override;
-    Later answer(const Request& request, Response& response) override;
     void refuse(TransportFault fault, const Request& request, Response& response) override;
 
     // From now on /readyz says 503.
@@ -27,23 +26,15 @@ public:
     void wait_until_idle() const;
 
 private:
-    struct EndWait {
-        void operator()(std::atomic<std::size_t>* count) const {
-            if (--*count == 0) count->notify_all();
-        }
-    };
-    struct Waiting {
-        Routed routed;
-        Exchange exchange;
-        CheckProgress progress{};
-        std::unique_ptr<std::atomic<std::size_t>, EndWait> counted{};
-    };
+    DataPlane& data() override { return edge_.data(); }
+    Exchange exchange(const Request& request, Response& response) const override;
+    bool answer_now(OpenRequest& open) override;
+    boost::asio::awaitable<void> answer_later(OpenRequest& open) override;
+    void finish(OpenRequest& open) const override;
 
-    Exchange exchange(const Request& request, Response& response) const;
     std::size_t body_bytes_max(const Routed& routed, const Request& request) const;
-    bool answer_now(Waiting& waiting);
+    bool try_to_answer(OpenRequest& open);
     void answer_page(Exchange& exchange) const;
-    boost::asio::awaitable<void> answer_later(Waiting waiting);
     boost::asio::awaitable<bool> reach(Exchange& exchange);
 
     LightEdge& edge_;

@@ -1,5 +1,6 @@
 #include "http/verify_batch.hpp"
 
+#include "http/responses/check_counts.hpp"
 #include "http/verify/check_headers.hpp"
 #include "http/verify/verify_batch_body.hpp"
 #include "http/wire/body_stream.hpp"
@@ -23,6 +24,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <exception>
 #include <memory>
 #include <string>
@@ -76,8 +78,11 @@ void append_check_result(std::string& out, std::size_t index, const Response& re
 class VerifyBatch final : public BodyStream, public std::enable_shared_from_this<VerifyBatch> {
 public:
     // `key` is the request's own Idempotency-Key.
-    VerifyBatch(const Request& request, const std::optional<std::string>& key)
-        : peer_(request.peer), key_prefix_(key ? to_hex(view_of(sha256(*key))) + "-" : "") {
+    VerifyBatch(CheckService& service, const Request& request,
+                const std::optional<std::string>& key)
+        : service_(service),
+          peer_(request.peer),
+          key_prefix_(key ? to_hex(view_of(sha256(*key))) + "-" : "") {
         for (const Header& field : request.headers) {
             const auto is_named = [&](std::string_view name) {
                 return equal_ignoring_case(field.name, name);
@@ -88,50 +93,50 @@ public:
     }
 
     // Appends a line for each check that is answered at once. The others begin with `start`.
-    void ask(Service& service, const std::vector<std::string_view>& items, std::string& lines) {
+    void ask(const std::vector<std::string_view>& items, std::string& lines) {
         std::unique_ptr<BatchedCheck> check;
         for (std::size_t index = 0; index < items.size(); ++index) {
             if (!check) check = std::make_unique<BatchedCheck>(*this);
             const auto prepared = prepare(*check, index, items[index]);
+            OpenRequest& open = *check->open;
             if (!prepared) {
-                Exchange exchange = check->exchange();
                 const FieldFault fault = prepared.error();
-                answer_problem(exchange, std::span(&fault, 1));
+                answer_problem(open.exchange, std::span(&fault, 1));
+            } else if (service_.answer_now(open)) {
+                service_.finish(open);
             } else {
-                check->later = service.answer(check->request, check->response);
-            }
-            if (check->later)
                 waiting_.push_back(std::exchange(check, nullptr));
-            else
-                append_check_result(lines, index, check->response, false);
+                continue;
+            }
+            append_check_result(lines, index, check->response, false);
         }
         open_ = waiting_.size();
-    }
-
-    // If the batch is refused, each of its checks that needs a commit gets 503.
-    void admit(const CheckBudget& budget) {
-        admission_ = budget.admit(open_);
-        for (const auto& check : waiting_) check->is_admitted = static_cast<bool>(admission_);
+        // If the batch is refused, each of its checks that needs a commit gets 503.
+        admission_ = service_.data().committer().check_budget().admit(open_);
+        for (const auto& one : waiting_) one->is_admitted = static_cast<bool>(admission_);
     }
 
     bool has_open_checks() const { return open_ > 0; }
 
-    // All run at once, so that those which need a commit share it.
     void start(const asio::any_io_executor& executor) {
         wakeup_.emplace(executor, asio::steady_timer::time_point::max());
+        std::vector<UseKey> uses;
+        uses.reserve(waiting_.size());
         for (const auto& check : waiting_) {
-            auto finish = [self = shared_from_this(),
-                           finished = check.get()](const std::exception_ptr& failure) {
-                finished->is_finished = true;
-                if (finished->is_admitted) self->admission_.release(1);
-                if (!self->failure_) self->failure_ = failure;
-                self->finished_.push_back(finished);
-                self->wakeup_->cancel();
-            };
-            asio::co_spawn(
-                executor, std::move(*check->later),
-                asio::bind_cancellation_slot(check->cancelled.slot(), std::move(finish)));
+            if (!check->is_admitted || !check->open->progress.due) {
+                answer_alone(*check);
+                continue;
+            }
+            uses.push_back(std::move(check->open->progress.due->use));
+            listed_.push_back(check.get());
         }
+        if (uses.empty()) return;
+        list_ = service_.data().committer().commit(std::move(uses));
+        asio::co_spawn(executor, answer_listed(),
+                       [self = shared_from_this()](const std::exception_ptr& failure) {
+                           for (BatchedCheck* check : self->listed_)
+                               if (check) self->note_end(*check, failure);
+                       });
     }
 
     // Waits for one result, or for all. Returns false if the session has given up on its caller.
@@ -151,14 +156,13 @@ public:
     void take_results(std::string& lines) {
         const bool has_left = caller_may_have_left();
         for (BatchedCheck* check : finished_) {
-            if (check->charge && has_left) {
+            PendingCharge charge = std::move(check->open->progress.charge);
+            if (charge && has_left) {
                 check->response.clear();
-                Exchange exchange = check->exchange();
-                answer_unavailable(exchange, ApiError::unavailable);
+                answer_unavailable(check->open->exchange, ApiError::unavailable);
             } else {
-                check->charge.keep();
+                charge.keep();
             }
-            check->charge = {};
             append_check_result(lines, check->index, check->response, true);
         }
         open_ -= finished_.size();
@@ -181,11 +185,12 @@ public:
     // Cancels the checks, waits for their end, and refunds those whose results were not taken.
     asio::awaitable<void> abandon() override {
         is_abandoned_ = true;
+        if (list_) list_->abandon();
         for (const auto& check : waiting_)
             if (!check->is_finished) check->cancelled.emit(asio::cancellation_type::terminal);
         while (finished_.size() < open_)
             co_await wakeup_->async_wait(asio::as_tuple(asio::use_awaitable));
-        for (BatchedCheck* check : finished_) check->charge = {};
+        for (BatchedCheck* check : finished_) check->open->progress.charge = {};
     }
 
 private:
@@ -203,23 +208,63 @@ private:
         bool may_have_left() override { return batch.caller_may_have_left(); }
         asio::awaitable<bool> has_left() override { co_return true; }
 
-        Exchange exchange() {
-            return {.request = request,
-                    .response = response,
-                    .request_id = request_id_of(request),
-                    .captures = {}};
-        }
-
         VerifyBatch& batch;
         std::size_t index = 0;
         VerifyItem item;
         std::vector<Header> headers;
         Request request;
         Response response;
-        asio::cancellation_signal cancelled;
-        Service::Later later;
+        std::optional<OpenRequest> open;
+        asio::cancellation_signal cancelled;  // of a check that waits alone
         bool is_finished = false;
     };
+
+    // For the few checks that wait for more than a commit: a slow hash, a light edge's limits, the
+    // record of a denial.
+    void answer_alone(BatchedCheck& check) {
+        auto finish = [self = shared_from_this(), &check](const std::exception_ptr& failure) {
+            self->note_end(check, failure);
+        };
+        asio::co_spawn(wakeup_->get_executor(), service_.answer_later(*check.open),
+                       asio::bind_cancellation_slot(check.cancelled.slot(), std::move(finish)));
+    }
+
+    asio::awaitable<void> answer_listed() {
+        const auto began = std::chrono::steady_clock::now();
+        for (std::size_t missing = listed_.size(); missing > 0;) {
+            std::vector<CommittedUse> verdicts = co_await list_->take();
+            missing -= verdicts.size();
+            std::vector<std::size_t> answered;
+            std::uint64_t seq = 0;
+            for (CommittedUse& committed : verdicts) {
+                const std::size_t position = committed.position;
+                OpenRequest& open = *listed_[position]->open;
+                if (service_.data().answer_committed(DataRoute::verify, {}, open.exchange,
+                                                     open.progress, std::move(committed)) ||
+                    is_abandoned_) {
+                    answered.push_back(position);
+                    seq = std::max(seq, open.exchange.seq);
+                } else {
+                    answer_alone(*std::exchange(listed_[position], nullptr));
+                }
+            }
+            if (!answered.empty() && !is_abandoned_) co_await service_.wait_until_shown(seq);
+            check_counts.count_if_late(began, verdicts.size());
+            for (const std::size_t position : answered) {
+                service_.finish(*listed_[position]->open);
+                note_end(*std::exchange(listed_[position], nullptr), nullptr);
+            }
+        }
+    }
+
+    void note_end(BatchedCheck& check, const std::exception_ptr& failure) {
+        check.is_finished = true;
+        check.open->counted.reset();
+        if (check.is_admitted) admission_.release(1);
+        if (!failure_) failure_ = failure;
+        finished_.push_back(&check);
+        wakeup_->cancel();
+    }
 
     bool caller_may_have_left() const {
         return is_abandoned_ || (peer_.line && peer_.line->may_have_left());
@@ -247,9 +292,14 @@ private:
         check.request.headers = check.headers;
         check.request.body = {item.body.data(), size};
         check.response.clear();
+        check.open.emplace(
+            OpenRequest{verify_route_, service_.exchange(check.request, check.response)});
         return parsed;
     }
 
+    // A light edge's may end as soon as no check is running.
+    CheckService& service_;
+    const Routed verify_route_ = route(Method::post, "/v1/verify");
     const Peer peer_;
     bool is_abandoned_ = false;
     const std::string key_prefix_;
@@ -257,6 +307,8 @@ private:
     std::vector<Header> headers_;
     std::vector<Header> defaults_;  // for the items that lack the corresponding member
     std::vector<std::unique_ptr<BatchedCheck>> waiting_;
+    std::shared_ptr<CheckList> list_;
+    std::vector<BatchedCheck*> listed_;    // by position in `list_`; null once it has left the list
     std::vector<BatchedCheck*> finished_;  // whose results have not been taken
     std::size_t open_ = 0;                 // running or finished, but not taken
     CheckBudget::Admission admission_;     // of those that are running
@@ -300,11 +352,11 @@ asio::awaitable<void> answer_whole_batch(std::shared_ptr<VerifyBatch> batch, Res
 
 }  // namespace
 
-bool answer_verify_batch(Service& service, const DataPlane& data, Exchange& exchange,
-                         Service::Later& later) {
+bool answer_verify_batch(CheckService& service, Exchange& exchange, Service::Later& later) {
     const Request& request = exchange.request;
     Response& response = exchange.response;
-    if (!has_body_type(request, json_content_type) || !data.may_check(request)) return false;
+    if (!has_body_type(request, json_content_type) || !service.data().may_check(request))
+        return false;
     const std::vector<std::string_view> items = split_verify_batch(request.body);
     const auto field = header(request, idempotency_key_header);
     const std::optional<std::string> key = field ? parse_idempotency_key(*field) : std::nullopt;
@@ -312,9 +364,8 @@ bool answer_verify_batch(Service& service, const DataPlane& data, Exchange& exch
         return false;
     if (CheckRequest any; !read_requirement(request, any)) return false;
 
-    const auto batch = std::make_shared<VerifyBatch>(request, key);
-    batch->ask(service, items, response.body);
-    if (batch->has_open_checks()) batch->admit(data.check_budget());
+    const auto batch = std::make_shared<VerifyBatch>(service, request, key);
+    batch->ask(items, response.body);
     const bool wants_lines = accepts_result_lines(request);
     response.content_type = wants_lines ? result_lines_type : json_content_type;
     if (!batch->has_open_checks()) {

@@ -70,10 +70,6 @@ EdgeChecks::EdgeChecks(Upstream& upstream, const Tables& tables, EdgeLimits& lim
       check_budget_(checks_max),
       forwarder_(upstream.executor(), *this, edge_check_patience, logger) {}
 
-asio::awaitable<CommittedUse> EdgeChecks::commit(const Exchange& /*exchange*/, UseKey use) {
-    return forwarder_.commit(std::move(use));
-}
-
 asio::awaitable<void> EdgeChecks::stop() {
     co_await forwarder_.stop();
     co_await forwarder_.join();

@@ -20,7 +20,9 @@ public:
 
     void resume(const std::string& directory) { forwarder_.resume(directory); }
     const CheckBudget& check_budget() const override { return check_budget_; }
-    boost::asio::awaitable<CommittedUse> commit(const Exchange& exchange, UseKey use) override;
+    std::shared_ptr<CheckList> commit(std::vector<UseKey> uses) override {
+        return forwarder_.commit(std::move(uses));
+    }
     std::function<bool()> hurry_uses() override { return reporter_.hurry_uses(); }
     boost::asio::awaitable<void> stop();
 

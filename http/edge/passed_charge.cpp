@@ -1,6 +1,7 @@
 #include "http/edge/passed_charge.hpp"
 
 #include "http/client/server_url.hpp"
+#include "http/forward/leader.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/verify/credential.hpp"
 #include "ledger/values/secret.hpp"

@@ -29,21 +29,7 @@ constexpr Duration unawaited_batch_pause{250};
 constexpr Duration unsettled_saved_every = std::chrono::seconds(1);
 constexpr Duration settling_time_max = std::chrono::seconds(2);
 
-Submitted submitted_by(const EdgeVerdict& verdict, std::uint64_t seq) {
-    if (verdict.kind == VerdictKind::mismatched) return Rejection{Refusal::idempotency_mismatch};
-    Receipt receipt;
-    receipt.seq = seq;
-    receipt.replayed = verdict.kind == VerdictKind::replayed;
-    receipt.use = verdict.use;
-    return receipt;
-}
-
 }  // namespace
-
-void PendingCharge::Withdraw::operator()(std::function<void()>* withdraw) const {
-    const std::unique_ptr<std::function<void()>> owned(withdraw);
-    if (*owned) (*owned)();
-}
 
 EdgeVerdict verdict_on_use(const Submitted& submitted) {
     if (const auto* receipt = std::get_if<Receipt>(&submitted))
@@ -57,9 +43,15 @@ EdgeVerdict verdict_on_use(const Submitted& submitted) {
 
 // What other threads hand in. A PendingCharge may outlive the forwarder, and so shares this.
 struct CheckForwarder::Inbox : std::enable_shared_from_this<Inbox> {
-    // Returns false if the forwarder has stopped.
+    struct Handed {
+        std::vector<UseKey> uses;
+        std::shared_ptr<CheckList> list;
+        Steady::time_point time;
+    };
+
+    // Returns false, and leaves the item, if the forwarder has stopped.
     template <class Item>
-    bool add(std::vector<Item>& list, Item item) {
+    bool add(std::vector<Item>& items, Item& item) {
         const std::scoped_lock lock(mutex);
         if (!owner) return false;
         if (checks.empty() && withdrawals.empty()) {
@@ -67,7 +59,7 @@ struct CheckForwarder::Inbox : std::enable_shared_from_this<Inbox> {
                 if (self->owner) self->owner->work();
             });
         }
-        list.push_back(std::move(item));
+        items.push_back(std::move(item));
         return true;
     }
 
@@ -78,12 +70,12 @@ struct CheckForwarder::Inbox : std::enable_shared_from_this<Inbox> {
 
     std::mutex mutex;
     CheckForwarder* owner = nullptr;
-    std::vector<Queued> checks;
+    std::vector<Handed> checks;
     std::vector<OwedRefund> withdrawals;
 };
 
 bool CheckForwarder::Flight::is_awaited() const {
-    return std::ranges::any_of(waiters, [](const Waiter& one) { return one.reply.has_value(); });
+    return std::ranges::any_of(waiters, [](const Waiter& one) { return one.list != nullptr; });
 }
 
 CheckForwarder::CheckForwarder(asio::any_io_executor executor, LeaderRoute& route,
@@ -114,20 +106,17 @@ void CheckForwarder::resume(const std::string& directory) {
         flight.batch.tag.number = batch.number;
         flight.batch.is_repeat = true;
         flight.batch.uses.resize(batch.slots.size());
-        for (const auto& slot : batch.slots) flight.waiters.push_back({std::nullopt, {}, slot});
+        for (const auto& slot : batch.slots) flight.waiters.push_back({nullptr, 0, {}, slot});
         spawn(fly(flight));
     }
     if (file_.may_exist() && !std::exchange(is_watching_, true)) spawn(watch());
 }
 
-asio::awaitable<CommittedUse> CheckForwarder::commit(UseKey use) {
-    auto hand_in = [this, use = std::move(use)](const Reply<CommittedUse>& reply) mutable {
-        Waiter waiter{reply, Steady::now() + (use.has_fallback ? fallback_after : patience_)};
-        if (use.idempotency) waiter.slot = use.idempotency->slot;
-        if (!inbox_->add(inbox_->checks, Queued{std::move(use), std::move(waiter)}))
-            reply({Unavailable::stopping});
-    };
-    return await_reply<CommittedUse>(std::move(hand_in));
+std::shared_ptr<CheckList> CheckForwarder::commit(std::vector<UseKey> uses) {
+    auto list = std::make_shared<CheckList>(uses.size());
+    Inbox::Handed handed{std::move(uses), list, Steady::now()};
+    if (inbox_->add(inbox_->checks, handed)) return list;
+    return CheckList::refused(handed.uses.size(), Unavailable::stopping);
 }
 
 asio::awaitable<void> CheckForwarder::stop() {
@@ -152,14 +141,25 @@ asio::awaitable<void> CheckForwarder::join() {
     while (tasks_ > 0) co_await sleep(Duration(1));
 }
 
-void CheckForwarder::work() {
+void CheckForwarder::empty_inbox() {
+    std::vector<Inbox::Handed> lists;
     {
         const std::scoped_lock lock(inbox_->mutex);
-        std::ranges::move(inbox_->checks, std::back_inserter(queue_));
+        lists.swap(inbox_->checks);
         std::ranges::copy(inbox_->withdrawals, std::back_inserter(withdrawals_));
-        inbox_->checks.clear();
         inbox_->withdrawals.clear();
     }
+    for (auto& [uses, list, time] : lists) {
+        for (std::size_t i = 0; i < uses.size(); ++i) {
+            Waiter waiter{list, i, time + (uses[i].has_fallback ? fallback_after : patience_)};
+            if (uses[i].idempotency) waiter.slot = uses[i].idempotency->slot;
+            queue_.push_back({std::move(uses[i]), std::move(waiter)});
+        }
+    }
+}
+
+void CheckForwarder::work() {
+    empty_inbox();
     if (is_stopped_ || route_.is_cut_off()) {
         for (Queued& queued : queue_) refuse(queued.waiter);
         queue_.clear();
@@ -220,12 +220,12 @@ asio::awaitable<void> CheckForwarder::fly(Flight& flight) {
     CheckBatch& batch = flight.batch;
     while (!is_stopped_ && (flight.is_awaited() || batch.is_repeat || batch.uses.empty())) {
         for (std::size_t i = 0; i < batch.uses.size(); ++i)
-            if (!flight.waiters[i].reply) batch.uses[i].reset();
+            if (!flight.waiters[i].list) batch.uses[i].reset();
         Submitted result = Unavailable::not_leading;
         if (flight.is_awaited() || !route_.is_cut_off())
             result = co_await route_.send(batch, flight.is_sent);
         flight.is_sent = false;
-        const auto* receipt = std::get_if<Receipt>(&result);
+        auto* receipt = std::get_if<Receipt>(&result);
         if (receipt && receipt->checks.verdicts.size() == batch.uses.size()) {
             if (settle(flight, *receipt)) break;
             flight.is_resting = true;
@@ -255,7 +255,7 @@ asio::awaitable<void> CheckForwarder::fly(Flight& flight) {
         co_await sleep(flight.is_awaited() ? forwarder_tick : unawaited_batch_pause);
     }
     for (std::size_t i = batch.uses.size(); i-- > 0;) {
-        if (flight.waiters[i].reply)
+        if (flight.waiters[i].list)
             queue_.push_front({std::move(*batch.uses[i]), std::move(flight.waiters[i])});
     }
     if (batch.uses.empty()) is_withdrawing_ = false;
@@ -273,14 +273,16 @@ PendingCharge CheckForwarder::charge_of(const Flight& flight, std::size_t positi
         slot && (flight.batch.is_repeat || verdict.kind == VerdictKind::replayed);
     if (!all.event || !(verdict.is_charged() || may_claim)) return {};
     const Withdrawal check{flight.batch.tag, *all.event, static_cast<std::uint8_t>(position), slot};
-    const OwedRefund refund{flight.batch.sender, check};
-    return PendingCharge([inbox = inbox_, refund] { inbox->add(inbox->withdrawals, refund); });
+    return PendingCharge(
+        [inbox = inbox_, refund = OwedRefund{flight.batch.sender, check}]() mutable {
+            inbox->add(inbox->withdrawals, refund);
+        });
 }
 
 // Returns false if some checks must go into another batch.
-bool CheckForwarder::settle(Flight& flight, const Receipt& receipt) {
+bool CheckForwarder::settle(Flight& flight, Receipt& receipt) {
     for (std::size_t i = 0; i < flight.waiters.size(); ++i) {
-        const EdgeVerdict& verdict = receipt.checks.verdicts[i];
+        EdgeVerdict& verdict = receipt.checks.verdicts[i];
         Waiter& waiter = flight.waiters[i];
         PendingCharge charge = charge_of(flight, i, receipt.checks);
         const bool is_unknown = verdict.kind == VerdictKind::outcome_unknown;
@@ -292,20 +294,23 @@ bool CheckForwarder::settle(Flight& flight, const Receipt& receipt) {
             if ((is_unknown && !waiter.slot) || (is_stuck && !receipt.checks.event)) refuse(waiter);
             continue;
         }
-        if (waiter.reply)
-            replies_.add(*waiter.reply, {submitted_by(verdict, receipt.seq), std::move(charge)});
-        waiter.reply.reset();
+        answer(waiter, {std::move(verdict), receipt.seq, std::move(charge)});
     }
     flight.batch.is_repeat = false;
     replies_.send();
     return !flight.is_awaited();
 }
 
+// A charge that nobody waits for any more is withdrawn here.
+void CheckForwarder::answer(Waiter& waiter, CommittedUse committed) {
+    committed.position = waiter.position;
+    if (waiter.list) waiter.list->add(std::move(committed), replies_);
+    waiter.list.reset();
+}
+
 void CheckForwarder::refuse(Waiter& waiter) {
-    if (!waiter.reply) return;
-    replies_.add(*waiter.reply,
-                 {waiter.may_be_charged ? Unavailable::outcome_unknown : Unavailable::not_leading});
-    waiter.reply.reset();
+    answer(waiter,
+           {waiter.may_be_charged ? Unavailable::outcome_unknown : Unavailable::not_leading});
 }
 
 void CheckForwarder::refuse(Flight& flight) {
@@ -317,11 +322,11 @@ void CheckForwarder::refuse(Flight& flight) {
 
 void CheckForwarder::refuse_hopeless() {
     const auto is_over = [now = Steady::now()](const Waiter& waiter) {
-        return waiter.reply && (now >= waiter.deadline || waiter.reply->is_abandoned());
+        return waiter.list && (now >= waiter.deadline || waiter.list->is_abandoned());
     };
     for (Queued& queued : queue_)
         if (is_over(queued.waiter)) refuse(queued.waiter);
-    std::erase_if(queue_, [](const Queued& queued) { return !queued.waiter.reply; });
+    std::erase_if(queue_, [](const Queued& queued) { return !queued.waiter.list; });
     for (auto& [lane, flight] : flights_) {
         const bool may_have_arrived = flight.is_sent || flight.batch.is_repeat;
         if (!may_have_arrived && route_.is_cut_off()) refuse(flight);

@@ -2,6 +2,7 @@
 // Takes checks to the leader, and sees to it that each costs once if its caller gets the answer,
 // and nothing otherwise. README.md describes the protocol.
 
+#include "http/forward/check_list.hpp"
 #include "http/forward/unsettled_file.hpp"
 #include "ledger/decide/check_batch.hpp"
 #include "replication/async/reply.hpp"
@@ -13,37 +14,12 @@
 
 #include <chrono>
 #include <deque>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <vector>
 
 namespace keyledger { inline namespace http {
-
-// The cost of a committed check. Destroying it refunds the check, unless `keep` was called.
-class PendingCharge {
-public:
-    PendingCharge() = default;
-    explicit PendingCharge(std::function<void()> withdraw)
-        : withdraw_(new std::function<void()>(std::move(withdraw))) {}
-
-    explicit operator bool() const { return withdraw_ != nullptr; }
-    void keep() {
-        if (withdraw_) *withdraw_ = nullptr;
-    }
-
-private:
-    struct Withdraw {
-        void operator()(std::function<void()>* withdraw) const;
-    };
-    std::unique_ptr<std::function<void()>, Withdraw> withdraw_;
-};
-
-struct CommittedUse {
-    Submitted submitted;
-    PendingCharge charge{};
-};
 
 EdgeVerdict verdict_on_use(const Submitted& submitted);
 
@@ -78,7 +54,7 @@ public:
 
     // Takes over what earlier runs left unsettled in the data directory. They must have stopped.
     void resume(const std::string& directory);
-    boost::asio::awaitable<CommittedUse> commit(UseKey use);
+    std::shared_ptr<CheckList> commit(std::vector<UseKey> uses);
     // Tries for a short time to settle what is open, saves the rest, and refuses all later checks.
     boost::asio::awaitable<void> stop();
     // After `stop`, waits for the attempts that were still running.
@@ -88,7 +64,8 @@ private:
     using Steady = std::chrono::steady_clock;
     struct Inbox;
     struct Waiter {
-        std::optional<Reply<CommittedUse>> reply;  // empty once it was answered
+        std::shared_ptr<CheckList> list;  // null once it was answered
+        std::size_t position = 0;         // in that list
         Steady::time_point deadline;
         std::optional<Digest> slot{};  // of its Idempotency-Key
         bool may_be_charged = false;
@@ -108,13 +85,15 @@ private:
     };
 
     void work();
+    void empty_inbox();
     void launch_checks();
     void launch_withdrawals();
     Flight& new_flight();
     boost::asio::awaitable<void> fly(Flight& flight);
     boost::asio::awaitable<void> watch();
-    bool settle(Flight& flight, const Receipt& receipt);
+    bool settle(Flight& flight, Receipt& receipt);
     PendingCharge charge_of(const Flight& flight, std::size_t position, const BatchVerdicts& all);
+    void answer(Waiter& waiter, CommittedUse committed);
     void refuse(Waiter& waiter);
     void refuse(Flight& flight);
     void refuse_hopeless();

@@ -19,23 +19,26 @@ struct CheckCounts {
         else if (exchange.response.status == 503)
             ++refused;
     }
+    // A gateway that gives up sends its client a 503 which this node never sees, so a long wait
+    // counts however it ends.
+    void count_if_late(std::chrono::steady_clock::time_point began, std::size_t checks) {
+        constexpr std::chrono::milliseconds late_after{500};
+        if (std::chrono::steady_clock::now() - began > late_after) late += checks;
+    }
 };
 
 // One for the process: an outage often ends with a new run of a light edge, and the next scrape
 // must still see what the last run refused.
 inline CheckCounts check_counts;
 
-// Lives while a request waits. A gateway that gives up sends its client a 503 which this node never
-// sees, so a long wait counts however it ends.
+// Lives while a request waits.
 class CheckStopwatch {
 public:
     explicit CheckStopwatch(bool is_check) : is_check_(is_check) {}
     CheckStopwatch(const CheckStopwatch&) = delete;
     CheckStopwatch& operator=(const CheckStopwatch&) = delete;
     ~CheckStopwatch() {
-        constexpr std::chrono::milliseconds late_after{500};
-        if (is_check_ && std::chrono::steady_clock::now() - began_ > late_after)
-            ++check_counts.late;
+        if (is_check_) check_counts.count_if_late(began_, 1);
     }
 
 private:

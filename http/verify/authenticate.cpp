@@ -120,16 +120,18 @@ asio::awaitable<Caller> Authenticator::commit_use(Presented presented, std::stri
     const Digest digest = use.digest;
     CommittedUse committed{Unavailable::queue_full};
     // The budget of checks must not refuse an administrator whose key has a quota.
-    if (!is_in_refused_batch(exchange))
-        committed = co_await committer_.commit(exchange, std::move(use));
+    if (!is_in_refused_batch(exchange)) {
+        auto committing = committer_.commit_one(std::move(use));
+        committed = co_await std::move(committing);
+    }
     committed.charge.keep();  // the request goes on, whether or not its caller waits
-    const auto* receipt = std::get_if<Receipt>(&committed.submitted);
+    const UseVerdict* verdict = committed.use();
     // Whatever became of the use, nothing came of the request.
-    if (!receipt) co_return Caller{.authority = {}, .unavailable = ApiError::unavailable};
+    if (!verdict) co_return Caller{.authority = {}, .unavailable = ApiError::unavailable};
     const ReadGuard reading = checker_.tables().read();
     const CheckRequest asked = check_of(presented, {&scope, scope.empty() ? 0U : 1U});
     Check check(asked);
-    checker_.decide_committed(check, digest, receipt->use, exchange.thread);
+    checker_.decide_committed(check, digest, *verdict, exchange.thread);
     co_return caller_of(check, checker_);
 }
 

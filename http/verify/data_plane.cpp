@@ -82,6 +82,12 @@ void decline_check(DataRoute route, Exchange& exchange) {
     answer_problem(exchange, std::span(&fault, 1));
 }
 
+void answer_unjudged(const CommittedUse& committed, Exchange& exchange) {
+    if (!committed.verdict) return answer_unavailable(exchange, committed.verdict.error());
+    if (committed.use()) return answer_unavailable(exchange, ApiError::stale);
+    answer_problem(exchange, Rejection{Refusal::idempotency_mismatch});
+}
+
 bool has_spent_units(const Check& check) {
     const auto is_used = [](const MeterAmount& amount) { return amount.units > 0; };
     const auto has_paid = [](const AppliedLimit& limit) { return limit.quota && limit.units > 0; };
@@ -142,7 +148,7 @@ bool DataPlane::answer_now(DataRoute route, std::string_view rest, Exchange& exc
     HashSearch search(old_hashes_, HashSearch::Purpose::check);
     LimitWait limits;
     answer_check(route, rest, progress, search, limits, exchange);
-    return !progress.use && !progress.awaits_record && !search.must_wait() && !limits.must_wait();
+    return !progress.due && !progress.awaits_record && !search.must_wait() && !limits.must_wait();
 }
 
 // A gateway forwards the address of its client, not its own.
@@ -225,7 +231,7 @@ void DataPlane::answer_check(DataRoute route, std::string_view rest, CheckProgre
         if (route == DataRoute::verify && !reader_.read_idempotency(exchange, use)) return;
         use.digest = *check.digest;
         use.has_fallback = check.is_running_out;
-        progress.use = std::make_unique<UseKey>(std::move(use));
+        progress.due = std::make_unique<DueCommit>(DueCommit{std::move(use)});
         return;
     }
     if (check.freshness == Freshness::declined) return decline_check(route, exchange);
@@ -296,8 +302,7 @@ bool DataPlane::may_check(const Request& request) const {
 asio::awaitable<void> DataPlane::answer(DataRoute route, std::string_view rest, Exchange& exchange,
                                         CheckProgress& progress) {
     if (progress.awaits_record) co_return co_await record_denial();
-    std::unique_ptr<UseKey>& use = progress.use;
-    if (!use) {
+    if (!progress.due) {
         // A caller that has given up may be asking another node by now.
         bool has_left = co_await caller_has_left(exchange);
         if (has_left) co_return answer_unavailable(exchange, ApiError::unavailable);
@@ -319,39 +324,15 @@ asio::awaitable<void> DataPlane::answer(DataRoute route, std::string_view rest, 
             answer_check(route, rest, progress, search, limits, exchange);
         }
         if (progress.awaits_record) co_await record_denial();
-        if (!use) co_return;
+        if (!progress.due) co_return;
     }
-    const Digest digest = use->digest;
-    const MeterAmounts meters = use->meters;  // those of a scope may change meanwhile
-    const bool has_fallback = use->has_fallback;
-    std::optional<KeyedCheck> keyed;
-    if (use->idempotency) keyed = KeyedCheck{.slot = use->idempotency->slot};
     CommittedUse committed{Unavailable::queue_full};
-    if (const CheckBudget::Admission admission = committer_.admit(exchange))
-        committed = co_await committer_.commit(exchange, std::move(*use));
-    const Submitted& submitted = committed.submitted;
-    if (const auto* refused = std::get_if<Rejection>(&submitted)) {
-        answer_problem(exchange, *refused);
-        co_return;
+    if (const CheckBudget::Admission admission = committer_.admit(exchange)) {
+        auto committing = committer_.commit_one(std::move(progress.due->use));
+        committed = co_await std::move(committing);
     }
-    const auto* receipt = std::get_if<Receipt>(&submitted);
-    if (!receipt && has_fallback) {
-        use.reset();
-        progress.leader_has_failed = true;
-        co_return co_await answer(route, rest, exchange, progress);
-    }
-    if (!receipt) {
-        const auto* why = std::get_if<Unavailable>(&submitted);
-        answer_unavailable(exchange, why ? *why : Unavailable::not_leading);
-        co_return;
-    }
-    if (receipt->use.is_outdated()) co_return answer_unavailable(exchange, ApiError::stale);
-    exchange.seq = std::max(exchange.seq, receipt->seq);
-    if (keyed) keyed->seq = receipt->seq;
-    if (answer_committed(route, rest, progress, digest, receipt->use, meters, keyed, exchange))
-        progress.charge = std::move(committed.charge);
-    if (receipt->replayed) append_header(exchange.response.headers, "Idempotent-Replayed", "true");
-    if (progress.awaits_record) co_await record_denial();
+    if (!answer_committed(route, rest, exchange, progress, std::move(committed)))
+        co_await answer(route, rest, exchange, progress);
 }
 
 // The denial stands whatever becomes of its record, which is then written like any other check's.
@@ -361,10 +342,7 @@ asio::awaitable<void> DataPlane::record_denial() {
 }
 
 asio::awaitable<void> DataPlane::deliver(Exchange& exchange, CheckProgress& progress) {
-    if (auto* delayed = dynamic_cast<DelayedDelivery*>(exchange.request.peer.line)) {
-        delayed->charge = std::move(progress.charge);
-        co_return;
-    }
+    if (dynamic_cast<DelayedDelivery*>(exchange.request.peer.line) != nullptr) co_return;
     const bool has_left = co_await caller_has_left(exchange);
     if (!has_left) {
         progress.charge.keep();
@@ -376,21 +354,34 @@ asio::awaitable<void> DataPlane::deliver(Exchange& exchange, CheckProgress& prog
 }
 
 // The request is read again: what a Check looks at was lost while the commit was awaited.
-// Returns whether the check was allowed.
-bool DataPlane::answer_committed(DataRoute route, std::string_view rest, CheckProgress& progress,
-                                 const Digest& digest, const UseVerdict& verdict,
-                                 const MeterAmounts& meters, const std::optional<KeyedCheck>& keyed,
-                                 Exchange& exchange) {
+bool DataPlane::answer_committed(DataRoute route, std::string_view rest, Exchange& exchange,
+                                 CheckProgress& progress, CommittedUse committed) {
+    const std::unique_ptr<DueCommit> due = std::move(progress.due);
+    const UseVerdict* verdict = committed.use();
+    if (!committed.verdict && due->has_fallback) {
+        progress.leader_has_failed = true;
+        return false;
+    }
+    if (!verdict || verdict->is_outdated()) {
+        answer_unjudged(committed, exchange);
+        return true;
+    }
+    exchange.seq = std::max(exchange.seq, committed.seq);
     const ReadGuard reading = checker_.tables().read();
-    CheckRequest asked;
-    if (!reader_.read(route, rest, progress.caller, exchange, asked)) return false;
-    Check check(asked);
-    check.meters = meters;
-    checker_.decide_committed(check, digest, verdict, exchange.thread);
-    writer_.write_answer(route, exchange, check);
-    if (asked.wants_receipt) add_receipt(check, keyed, progress, exchange);
-    progress.awaits_record = is_durable_denial(check);
-    return check.outcome == Outcome::valid;
+    if (CheckRequest asked; reader_.read(route, rest, progress.caller, exchange, asked)) {
+        Check check(asked);
+        check.meters = due->meters;
+        checker_.decide_committed(check, due->digest, *verdict, exchange.thread);
+        writer_.write_answer(route, exchange, check);
+        std::optional<KeyedCheck> keyed;
+        if (due->slot) keyed = KeyedCheck{*due->slot, committed.seq};
+        if (asked.wants_receipt) add_receipt(check, keyed, progress, exchange);
+        progress.awaits_record = is_durable_denial(check);
+        if (check.outcome == Outcome::valid) progress.charge = std::move(committed.charge);
+    }
+    if (committed.verdict->kind == VerdictKind::replayed)
+        append_header(exchange.response.headers, "Idempotent-Replayed", "true");
+    return !progress.awaits_record;
 }
 
 // Whether the workspace that is asked about wants an old answer rather than none. Nothing: the

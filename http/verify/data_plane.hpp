@@ -36,12 +36,23 @@ namespace keyledger { inline namespace http {
 
 struct OldHashes;
 
+// A check whose commit is all that remains. The answer needs the members beside `use`, which leaves
+// for the leader.
+struct DueCommit {
+    UseKey use;
+    Digest digest = use.digest;
+    MeterAmounts meters = use.meters;  // those of a scope may change meanwhile
+    bool has_fallback = use.has_fallback;
+    std::optional<Digest> slot =
+        use.idempotency ? std::optional(use.idempotency->slot) : std::nullopt;
+};
+
 // How far DataPlane::answer_now came with a check that must wait, so that nothing counts twice.
 // The uses are on the heap because most checks have none, and would pay for clearing their room.
 struct CheckProgress {
     std::unique_ptr<UseKey> caller_use{};  // must be committed to judge the caller's key
     Admitted caller{};                     // CallerKey::shown once that key is accepted and counted
-    std::unique_ptr<UseKey> use{};         // only its commit remains
+    std::unique_ptr<DueCommit> due{};
     PendingCharge charge{};                // refunded unless DataPlane::deliver keeps it
     bool leader_has_failed = false;  // as in LimitWait
     bool awaits_record = false;  // a durable check was denied, counted and answered
@@ -72,10 +83,14 @@ public:
                     CheckProgress& progress);
     boost::asio::awaitable<void> answer(DataRoute route, std::string_view rest, Exchange& exchange,
                                         CheckProgress& progress);
+    // For a check that `answer_now` has left with `progress.due`, after its commit. Returns like
+    // `answer_now`.
+    bool answer_committed(DataRoute route, std::string_view rest, Exchange& exchange,
+                          CheckProgress& progress, CommittedUse committed);
     // The last step after `answer`: the check keeps its cost if the caller is still there.
     static boost::asio::awaitable<void> deliver(Exchange& exchange, CheckProgress& progress);
 
-    const CheckBudget& check_budget() const { return committer_.check_budget(); }
+    UseCommitter& committer() const { return committer_; }
     ReceiptKeys& receipt_keys() { return receipt_keys_; }
     // For a full edge. It is empty if this node has none.
     std::string receipt_key_text();
@@ -97,10 +112,6 @@ private:
     // leaves a search or limits that must be waited for.
     void answer_check(DataRoute route, std::string_view rest, CheckProgress& progress,
                       HashSearch& search, LimitWait& limits, Exchange& exchange);
-    bool answer_committed(DataRoute route, std::string_view rest, CheckProgress& progress,
-                          const Digest& digest, const UseVerdict& verdict,
-                          const MeterAmounts& meters, const std::optional<KeyedCheck>& keyed,
-                          Exchange& exchange);
     bool awaits_receipt_key(DataRoute route, const Exchange& exchange);
     void add_receipt(const Check& check, const std::optional<KeyedCheck>& keyed,
                      CheckProgress& progress, Exchange& exchange);

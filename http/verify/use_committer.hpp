@@ -2,18 +2,19 @@
 // Where a use is decided that must be in the ledger before it is answered.
 
 #include "http/forward/check_forwarder.hpp"
-#include "http/forward/leader.hpp"
+#include "http/responses/exchange.hpp"
 #include "http/wire/caller_line.hpp"
 
 #include <functional>
+#include <memory>
 #include <utility>
+#include <vector>
 
 namespace keyledger { inline namespace http {
 
 // The line of a check whose answer is not sent as soon as it is written. Whoever sends it decides
 // whether the check keeps its cost.
 struct DelayedDelivery : CallerLine {
-    PendingCharge charge;
     bool is_admitted = false;  // to the budget, with its whole batch
 };
 
@@ -37,7 +38,14 @@ public:
         if (!batched) return check_budget().admit(1);
         return batched->is_admitted ? check_budget().admit(0) : CheckBudget::Admission();
     }
-    virtual boost::asio::awaitable<CommittedUse> commit(const Exchange& exchange, UseKey use) = 0;
+    virtual std::shared_ptr<CheckList> commit(std::vector<UseKey> uses) = 0;
+    boost::asio::awaitable<CommittedUse> commit_one(UseKey use) {
+        std::vector<UseKey> uses;
+        uses.push_back(std::move(use));
+        const std::shared_ptr<CheckList> list = commit(std::move(uses));
+        std::vector<CommittedUse> verdicts = co_await list->take();
+        co_return std::move(verdicts.front());
+    }
     // As Sequencer::hurry_uses. Denials are only counted, so this is how one becomes durable.
     virtual std::function<bool()> hurry_uses() = 0;
 };
@@ -47,23 +55,17 @@ class NodeCommitter final : public UseCommitter {
 public:
     explicit NodeCommitter(Sequencer& sequencer) : sequencer_(sequencer) {}
 
-    // Call it before the first check. A node in quarantine has no forwarder.
+    // Call it before the first check. A node in quarantine has no forwarder, and commits nothing.
     void set_forwarder(CheckForwarder& forwarder) { forwarder_ = &forwarder; }
 
     const CheckBudget& check_budget() const override { return sequencer_.check_budget(); }
-    boost::asio::awaitable<CommittedUse> commit(const Exchange& exchange, UseKey use) override {
-        if (forwarder_) return forwarder_->commit(std::move(use));
-        return as_final(submit_use(sequencer_, exchange.cluster, std::move(use)));
+    std::shared_ptr<CheckList> commit(std::vector<UseKey> uses) override {
+        if (forwarder_) return forwarder_->commit(std::move(uses));
+        return CheckList::refused(uses.size(), Unavailable::stopping);
     }
     std::function<bool()> hurry_uses() override { return sequencer_.hurry_uses(); }
 
 private:
-    static boost::asio::awaitable<CommittedUse> as_final(boost::asio::awaitable<Submitted> use) {
-        CommittedUse committed;
-        committed.submitted = co_await std::move(use);
-        co_return committed;
-    }
-
     Sequencer& sequencer_;
     CheckForwarder* forwarder_ = nullptr;
 };

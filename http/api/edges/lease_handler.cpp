@@ -1,6 +1,7 @@
 #include "http/api/edges/lease_handler.hpp"
 
 #include "http/api/edges/edge_access.hpp"
+#include "http/forward/leader.hpp"
 #include "http/verify/receipt_keys.hpp"
 #include "ledger/values/edge_version.hpp"
 #include "replication/cluster/cluster.hpp"

@@ -183,12 +183,12 @@ boost::asio::awaitable<std::optional<DerivedClaims>> check_client(const AdminDoo
         co_return std::nullopt;
     }
     if (!use) co_return client.claims();
-    auto committing = door.authenticator().committer().commit(exchange, *use);
+    auto committing = door.authenticator().committer().commit_one(*use);
     CommittedUse committed = co_await std::move(committing);
     committed.charge.keep();
-    if (const auto* receipt = std::get_if<Receipt>(&committed.submitted)) {
-        exchange.seq = std::max(exchange.seq, receipt->seq);
-        client.decide_committed(use->digest, receipt->use);
+    if (const UseVerdict* verdict = committed.use()) {
+        exchange.seq = std::max(exchange.seq, committed.seq);
+        client.decide_committed(use->digest, *verdict);
     } else {
         answer_unavailable(exchange, ApiError::unavailable);
     }

@@ -3,6 +3,9 @@
 Two workspaces get the same keys and the same random checks: one singly, the other in batches. The
 checks of a batch run concurrently. So those that compete for a limit are all alike, and results are
 compared as a multiset.
+
+Frozen disks hold a batch between the first look at its checks and their commit. A key that changes
+meanwhile must be judged as after the change, and a caller that hangs up must pay nothing.
 """
 
 import collections
@@ -11,16 +14,18 @@ import dataclasses
 import json
 import random
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
-from harness.batches import FORMS, ask_batch, with_idempotency_key
+from harness.batches import BATCH, FORMS, ask_batch, raw_request, results_of, with_idempotency_key
 from harness.budget import SEED, budget
 from harness.cases import away_from_midnight, made_up_token, numbers, usage_counts
-from harness.client import Answer, Client
-from harness.cluster import settled
+from harness.client import Answer, Client, RawConnection
+from harness.cluster import HostedCluster, settled
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import LightEdge, make_group
+from harness.metrics import metric
 from harness.program import Server, eventually
+from harness.recorded import wait_until_recorded
 
 ROUNDS = budget(1, 20)
 AMPLE = 1_000_000
@@ -33,6 +38,13 @@ EXPECTED_CODES = {
     *("valid", "rate_limited", "quota_exceeded", "revoked", "suspended", "unknown"),
     *("insufficient_scope", "wrong_environment", "ip_not_allowed", "invalid_request", "not_found"),
 }
+# The method, the path behind that of the key, the body, and what the key's checks then get.
+CHANGES = (
+    ("POST", ":revoke", {}, "revoked"),
+    ("POST", ":suspend", {}, "suspended"),
+    ("PATCH", "", {"scopes": []}, "insufficient_scope"),
+    ("PATCH", "", {"quota": {"limit": 1, "window": None}}, "quota_exceeded"),
+)
 # What depends on the moment, or on the order of the checks. The last two are in limit headers.
 COUNTERS = re.compile(
     r'("(?:remaining|reset|X-RateLimit-Re\w+|Retry-After)": "?|retryAfter\\": ?|;r=|;t=)-?\d+'
@@ -156,14 +168,27 @@ class Twin:
             answer = client.post("/v1/verify", self.body(check), headers=SAME_ID | key)
             self.told.append((check, answer))
 
-    def ask_together(self, client: Client, checks: list[Check], form: dict[str, str]) -> None:
-        items = [
+    def items(self, checks: list[Check]) -> list[object]:
+        return [
             with_idempotency_key(self.body(check), key)
             if (key := check.idempotency_key)
             else self.body(check)
             for check in checks
         ]
-        self.told += zip(checks, ask_batch(client, items, SAME_ID | form), strict=True)
+
+    def ask_together(self, client: Client, checks: list[Check], form: dict[str, str]) -> None:
+        results = ask_batch(client, self.items(checks), SAME_ID | form)
+        self.told += zip(checks, results, strict=True)
+
+    def first_key_path(self) -> str:
+        return f"/v1/keys/{self.keys[self.payers[0].name, 0]['key']['id']}"
+
+    def codes(self) -> collections.Counter:
+        """Without the rest of each answer, which an edge takes from tables that may be behind."""
+        return collections.Counter(
+            (check.payer.name, answer.json["code"], answer.header("Idempotent-Replayed"))
+            for check, answer in self.told
+        )
 
     def verdicts(self) -> collections.Counter:
         """With names in place of IDs, and only the balances that are the same in any order."""
@@ -235,6 +260,11 @@ class Parity(ClusterCase):
     voters, edges = 3, 1
     maxDiff = None
 
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = HostedCluster(cls.voters, cls.edges)
+        cls.addClassCleanup(cls.cluster.close)
+
     def setUp(self) -> None:
         self.leader = self.cluster.wait_for_leader()
         self.root = self.enterContext(contextlib.closing(self.leader.root()))
@@ -280,6 +310,75 @@ class Parity(ClusterCase):
         self.assertEqual(batched.due(), single.due())
         return [single, batched]
 
+    @contextlib.contextmanager
+    def frozen_disks(self, node: Server) -> Iterator[None]:
+        wait_until_recorded(self.cluster, node)
+        hosts = [voter.host_below for voter in self.cluster.nodes[: self.voters]]
+        for host in hosts:
+            host.frozen_disk()
+        try:
+            yield
+        finally:
+            for host in hosts:
+                host.heal()
+
+    def send(self, node: Server, request: bytes) -> RawConnection:
+        connection = self.enterContext(RawConnection(node.host, node.port))
+        connection.send(request)
+        return connection
+
+    def send_batch(
+        self, client: Client, node: Server, twin: Twin, checks: list[Check], form: dict[str, str]
+    ) -> RawConnection:
+        """Returns when the node has looked at all checks, and some wait for their commit."""
+        headers = form | {"Authorization": f"Bearer {twin.caller['token']}"}
+        connection = self.send(node, raw_request("POST", BATCH, twin.items(checks), headers))
+        eventually(lambda: metric(client, "keyledger_checks_waiting") > 0, 5, "waiting checks")
+        return connection
+
+    def exact_checks(self, choice: random.Random) -> tuple[list[Payer], list[Check]]:
+        """Each check of the first payer costs 2, and has its first key."""
+        payers = [Payer(quota(AMPLE), customer) for customer in (choice.choice((None, {})), None)]
+        payers.append(Payer(customer=quota(AMPLE)))
+        checks = [
+            Check(payer, 0, ALLOWED | {"cost": 2}, choice.choice((None, f"key-{next(numbers)}")))
+            for payer in payers
+            for _ in range(choice.choice((3, 20, 40)))
+        ]
+        checks += [one for one in checks if one.idempotency_key and choice.random() < 0.5]
+        choice.shuffle(checks)
+        return payers, checks
+
+    def change_in_the_middle(self, node: Server, choice: random.Random, change: tuple) -> Twin:
+        method, action, body, code = change
+        payers, checks = self.exact_checks(choice)
+        single, batched = (Twin(self, slug, payers) for slug in self.slugs)
+        self.change(method, single.first_key_path() + action, body)
+        single.ask_singly(self.client(node, single), checks)
+        client = self.client(node, batched)
+        with self.frozen_disks(node):
+            root = {"Authorization": f"Bearer {self.cluster.token}"}
+            request = raw_request(method, batched.first_key_path() + action, body, root)
+            changing = self.send(self.leader, request)
+            eventually(lambda: metric(self.root, "keyledger_oldest_write_seconds") > 0, 5)
+            asking = self.send_batch(client, node, batched, checks, choice.choice(FORMS))
+        batched.told += zip(checks, results_of(asking.answer(), len(checks)), strict=True)
+        self.assertEqual(changing.answer().status, 200)
+        self.assertEqual(batched.codes(), single.codes())
+        self.assertIn((payers[0].name, code, None), batched.codes())
+        return batched
+
+    def hang_up(self, node: Server, choice: random.Random, form: dict[str, str]) -> None:
+        payers, checks = self.exact_checks(choice)
+        twin = Twin(self, self.slugs[0], payers)
+        client = self.client(node, twin)
+        with self.frozen_disks(node):
+            self.send_batch(client, node, twin, checks, form).socket.close()
+            eventually(lambda: metric(client, "keyledger_checks_waiting") == 0, 5, "the hang-up")
+        eventually(lambda: any(one["valid"] for one in twin.usage().values()), 20, "a commit")
+        self.settles(lambda: [twin.spent(payer) for payer in payers], [0] * len(payers))
+        self.settles(lambda: [one["cost"] for one in twin.usage().values()], [0] * len(payers))
+
     def expect_bills(self, twin: Twin) -> None:
         due = twin.due()
         self.settles(twin.usage, due)
@@ -309,6 +408,13 @@ class Parity(ClusterCase):
                 for twin in played:
                     self.expect_bills(twin)
                 twins += played
+        choice = random.Random(f"{SEED} {role}")
+        for change in CHANGES:
+            with self.subTest(seed=SEED, change=change):
+                self.expect_bills(self.change_in_the_middle(node, choice, change))
+        for form in FORMS:
+            with self.subTest(seed=SEED, hang_up=form):
+                self.hang_up(node, choice, form)
         node.restart()  # it returns its leases
         self.cluster.wait_until_applied()
         for twin in twins:

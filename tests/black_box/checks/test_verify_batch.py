@@ -17,6 +17,7 @@ from harness.batches import (
     as_answer,
     ask_batch,
     batch_body,
+    raw_request,
     results_of,
     with_idempotency_key,
 )
@@ -47,10 +48,7 @@ def replayed(results: list[Answer]) -> list[bool]:
 
 
 def raw_batch(checks: list[dict], form: dict[str, str]) -> bytes:
-    body = batch_body(checks)
-    fields = form | {"Host": "x", "Content-Type": "application/json", "Content-Length": len(body)}
-    head = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
-    return f"POST {BATCH} HTTP/1.1\r\n{head}\r\n".encode() + body
+    return raw_request("POST", BATCH, checks, form)
 
 
 def next_result(response: http.client.HTTPResponse) -> tuple[int, Answer]:

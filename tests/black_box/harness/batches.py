@@ -19,6 +19,14 @@ def batch_body(checks: Iterable[object]) -> bytes:
     return b'{"checks":[' + b",".join(items) + b"]}"
 
 
+def raw_request(method: str, path: str, content: list | dict, headers: dict[str, str]) -> bytes:
+    """For a RawConnection. A list is sent as a batch of checks."""
+    body = batch_body(content) if isinstance(content, list) else json.dumps(content).encode()
+    fields = {"Host": "x", "Content-Type": "application/json", "Content-Length": len(body)}
+    head = "".join(f"{name}: {value}\r\n" for name, value in (headers | fields).items())
+    return f"{method} {path} HTTP/1.1\r\n{head}\r\n".encode() + body
+
+
 def with_idempotency_key(check: object, key: str) -> bytes:
     """Keeps the bytes that Client sends for the check alone, by which a retry is recognized."""
     return f'{{"idempotencyKey":{json.dumps(key)},{json.dumps(check)[1:]}'.encode()

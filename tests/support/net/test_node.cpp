@@ -140,6 +140,7 @@ TestNode::TestNode(const Begun& begun, std::uint64_t id)
     cluster.told.self = NodeId{id};
     cluster.told.leader = NodeId{1};
     application.set_cluster(cluster);
+    committer_.set_forwarder(forwarder_);
     const Started started = server.start();
     REQUIRE(started);
     port_ = started.ports.front();

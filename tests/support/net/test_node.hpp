@@ -5,6 +5,8 @@
 #include "http/application.hpp"
 #include "http/door/history_thread.hpp"
 #include "http/forward/follower_requests.hpp"
+#include "http/forward/leader.hpp"
+#include "http/forward/member_route.hpp"
 #include "http/hashes/hash_search.hpp"
 #include "http/server/server.hpp"
 #include "ledger/base/result.hpp"
@@ -138,6 +140,8 @@ public:
 private:
     const CallerTrust trust_;
     const PortalSessions portals_;
+    MemberRoute route_{sequencer, cluster};
+    CheckForwarder forwarder_{context_.get_executor(), route_, leader_deadline, *logger_};
     NodeCommitter committer_{sequencer};
     NodeRehasher rehasher_{sequencer};
     const Authenticator authenticator_;
