@@ -2,7 +2,8 @@
 set(KEYLEDGER_GO_CACHE ${PROJECT_BINARY_DIR}/gocache CACHE PATH
     "What Go has fetched and compiled; several builds can share it")
 set(engine_archive ${CMAKE_CURRENT_BINARY_DIR}/raft_engine_go.a)
-set(engine_go engine.go only_voter.go output.go pending.go ready.go ready_memory.go storage.go)
+set(engine_go engine.go only_voter.go output.go pending.go ready.go ready_memory.go storage.go
+    timer_slack.go)
 set(go_target CC=cc)
 if(CMAKE_CROSSCOMPILING AND CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
     set(go_target CC=${CMAKE_C_COMPILER} GOARCH=arm64)

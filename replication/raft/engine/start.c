@@ -23,7 +23,7 @@ extern start_call* const __stop_engine_runtime[];
 
 enum { signals_end = 65 };
 
-/* By how much a sleep of the runtime's threads may be longer, in ns. Its monitor sleeps for 20 us at
+/* By how much a sleep of the runtime's monitor may be longer, in ns. That thread sleeps for 20 us at
  * a time while anything happens, which woke it up nine times a write. What it looks for, goroutines
  * that run for too long, there is not. */
 enum { monitor_slack = 10 * 1000 * 1000 };
@@ -45,7 +45,7 @@ static void start(void) {
     for (int signal = 1; signal < signals_end; ++signal)
         known[signal] = sigaction(signal, NULL, &before[signal]) == 0;
 
-    /* Inherited by all threads of the runtime. */
+    /* Inherited by all threads of the runtime. timer_slack.go takes the slack from the others. */
     sigset_t all, mask;
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &mask);
