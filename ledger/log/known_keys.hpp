@@ -11,7 +11,9 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <utility>
+#include <vector>
 
 namespace keyledger { inline namespace ledger {
 
@@ -23,13 +25,23 @@ public:
     std::optional<Value> find(std::uint64_t key) {
         Part& part = part_of(key);
         const std::lock_guard lock(part.mutex);
-        if (const auto found = part.newer.find(key); found != part.newer.end())
-            return found->second;
-        const auto found = part.older.find(key);
-        if (found == part.older.end()) return {};
-        const Value value = found->second;
-        part.put(key, value);
-        return value;
+        return part.find(key);
+    }
+    // Several times as fast as `find` for each: with no lock between them, the processor waits for
+    // the cache misses of many look-ups at once.
+    std::vector<std::optional<Value>> find_all(std::span<const std::uint64_t> keys) {
+        std::vector<std::optional<Value>> values(keys.size());
+        std::vector<std::size_t> places;
+        places.reserve(keys.size());
+        for (Part& part : parts_) {
+            places.clear();
+            for (std::size_t i = 0; i < keys.size(); ++i)
+                if (&part_of(keys[i]) == &part) places.push_back(i);
+            if (places.empty()) continue;
+            const std::lock_guard lock(part.mutex);
+            for (const std::size_t i : places) values[i] = part.find(keys[i]);
+        }
+        return values;
     }
     void put(std::uint64_t key, const Value& value) {
         Part& part = part_of(key);
@@ -44,15 +56,23 @@ public:
     }
 
 private:
-    static constexpr std::size_t parts_count = 64;
-    // The most that the map holds before it doubles to 15,360 places.
-    static constexpr std::size_t newer_max = 6'720;
+    static constexpr std::size_t parts_count = 8;
+    // The most that the map holds before it doubles to 122,880 places.
+    static constexpr std::size_t newer_max = 53'760;
 
     using Values = boost::unordered_flat_map<std::uint64_t, Value>;
     struct Part {
         std::mutex mutex;
         Values newer, older;
 
+        std::optional<Value> find(std::uint64_t key) {
+            if (const auto found = newer.find(key); found != newer.end()) return found->second;
+            const auto found = older.find(key);
+            if (found == older.end()) return {};
+            const Value value = found->second;
+            put(key, value);
+            return value;
+        }
         void put(std::uint64_t key, const Value& value) {
             if (newer.size() >= newer_max) {
                 std::swap(newer, older);
@@ -74,6 +94,15 @@ public:
     // May be that of another key whose id ends alike: whoever packs compares what comes back.
     std::optional<std::uint64_t> creation_of(const KeyId& key) {
         return creations_.find(half(key.uuid, 1));
+    }
+    std::vector<std::optional<KeyId>> created_by_all(std::span<const std::uint64_t> seqs) {
+        return keys_.find_all(seqs);
+    }
+    std::vector<std::optional<std::uint64_t>> creation_of_all(std::span<const KeyId> keys) {
+        std::vector<std::uint64_t> halves;
+        halves.reserve(keys.size());
+        for (const KeyId& key : keys) halves.push_back(half(key.uuid, 1));
+        return creations_.find_all(halves);
     }
     void add(std::uint64_t seq, const KeyId& key) {
         keys_.put(seq, key);

@@ -76,9 +76,25 @@ std::optional<std::uint64_t> RocksdbLeaves::number_of(const KeyId& key) {
     return read_created(seq) == key ? std::optional(seq) : std::nullopt;
 }
 
-std::optional<KeyId> RocksdbLeaves::key_of(std::uint64_t number) {
-    if (const auto known = known_.created_by(number)) return known;
-    return read_created(number);
+// What was unknown at first may have been read with a neighbor since, so both ask again.
+std::vector<std::optional<std::uint64_t>> RocksdbLeaves::numbers_of(std::span<const KeyId> keys) {
+    std::vector<std::optional<std::uint64_t>> numbers = known_.creation_of_all(keys);
+    for (std::size_t i = 0; i < keys.size(); ++i)
+        if (!numbers[i]) numbers[i] = number_of(keys[i]);
+    return numbers;
+}
+
+std::optional<std::vector<KeyId>> RocksdbLeaves::keys_of(std::span<const std::uint64_t> numbers) {
+    std::vector<KeyId> keys;
+    keys.reserve(numbers.size());
+    for (std::optional<KeyId>& key : known_.created_by_all(numbers)) {
+        const std::uint64_t number = numbers[keys.size()];
+        if (!key) key = known_.created_by(number);
+        if (!key) key = read_created(number);
+        if (!key) return {};
+        keys.push_back(*key);
+    }
+    return keys;
 }
 
 LogFault RocksdbLeaves::damage_of(std::uint64_t seq, const char* what) const {

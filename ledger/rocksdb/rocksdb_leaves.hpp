@@ -44,8 +44,9 @@ public:
     Result<void, LogFault> unpack(std::uint64_t seq, std::string_view stored, std::string& leaf);
 
 private:
-    std::optional<std::uint64_t> number_of(const KeyId& key) override;
-    std::optional<KeyId> key_of(std::uint64_t number) override;
+    std::vector<std::optional<std::uint64_t>> numbers_of(std::span<const KeyId> keys) override;
+    std::optional<std::vector<KeyId>> keys_of(std::span<const std::uint64_t> numbers) override;
+    std::optional<std::uint64_t> number_of(const KeyId& key);
 
     bool may_pack();
     std::optional<KeyId> read_created(std::uint64_t seq);

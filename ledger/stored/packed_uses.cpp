@@ -110,13 +110,20 @@ std::vector<UseNumbers> read_rows(std::string_view leaf, const UseRowsPlace& pla
 }
 
 void append_keys(std::string& packed, const std::vector<UseNumbers>& rows, KeyNumbers* numbers) {
+    std::vector<KeyId> keys;
+    keys.reserve(rows.size());
+    for (const UseNumbers& row : rows)
+        if (!row.is_of_same_key) keys.push_back({joined(row.key)});
+    std::vector<std::optional<std::uint64_t>> known(keys.size());
+    if (numbers) known = numbers->numbers_of(keys);
     std::string rest;
+    std::size_t next = 0;
     std::uint64_t last_number = 0, last_time = 0;
     PackedWriter(packed).numbers(rows.size(), [&](std::size_t i) -> std::uint64_t {
         const UseNumbers& row = rows[i];
         if (row.is_of_same_key) return 0;
-        const KeyId key{joined(row.key)};
-        if (const auto number = numbers ? numbers->number_of(key) : std::nullopt)
+        const KeyId& key = keys[next];
+        if (const auto number = known[next++])
             return zigzag(*number - std::exchange(last_number, *number)) * 2 + 1;
         rest.append(reinterpret_cast<const char*>(key.uuid.data()) + time_in_id_bytes,
                     rest_of_id_bytes);
@@ -128,8 +135,16 @@ void append_keys(std::string& packed, const std::vector<UseNumbers>& rows, KeyNu
 
 bool read_keys(ByteReader& in, std::vector<UseNumbers>& rows, KeyNumbers* numbers) {
     std::vector<std::uint64_t> codes(rows.size());
-    for (std::uint64_t& code : codes) code = in.number();
-    std::uint64_t number = 0, time = 0;
+    std::vector<std::uint64_t> asked;
+    asked.reserve(rows.size());
+    for (std::uint64_t number = 0; std::uint64_t & code : codes) {
+        code = in.number();
+        if (code % 2 == 1) asked.push_back(number += unzigzag(code / 2));
+    }
+    const auto keys = numbers ? numbers->keys_of(asked) : std::vector<KeyId>();
+    if (!keys || keys->size() != asked.size()) return false;
+    auto key = keys->begin();
+    std::uint64_t time = 0;
     for (std::size_t i = 0; i < rows.size(); ++i) {
         UseNumbers& row = rows[i];
         if (codes[i] == 0) {
@@ -137,10 +152,8 @@ bool read_keys(ByteReader& in, std::vector<UseNumbers>& rows, KeyNumbers* number
             row.key = rows[i - 1].key;
             row.is_of_same_key = true;
         } else if (codes[i] % 2 == 1) {
-            number += unzigzag(codes[i] / 2);
-            const auto key = numbers ? numbers->key_of(number) : std::nullopt;
-            if (!key) return false;
             row.key = {half(key->uuid, 0), half(key->uuid, 1)};
+            ++key;
         } else {
             time += unzigzag(codes[i] / 2 - 1);
             const std::string_view rest = in.bytes(rest_of_id_bytes);

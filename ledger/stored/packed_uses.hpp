@@ -22,8 +22,10 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace keyledger { inline namespace ledger {
 
@@ -35,9 +37,10 @@ public:
     KeyNumbers& operator=(const KeyNumbers&) = default;
     virtual ~KeyNumbers() = default;
 
-    // Below 2^61. Nothing if the key is to stand there with its id.
-    virtual std::optional<std::uint64_t> number_of(const KeyId& key) = 0;
-    virtual std::optional<KeyId> key_of(std::uint64_t number) = 0;
+    // Below 2^61. Nothing for a key that is to stand there with its id.
+    virtual std::vector<std::optional<std::uint64_t>> numbers_of(std::span<const KeyId> keys) = 0;
+    // Nothing unless all are known.
+    virtual std::optional<std::vector<KeyId>> keys_of(std::span<const std::uint64_t> numbers) = 0;
 };
 
 bool is_packed(std::string_view stored);

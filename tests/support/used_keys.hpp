@@ -64,13 +64,22 @@ public:
         numbers_[key] = number;
         keys_[number] = key;
     }
-    std::optional<std::uint64_t> number_of(const KeyId& key) override {
+    std::optional<std::uint64_t> number_of(const KeyId& key) const {
         const auto found = numbers_.find(key);
         return found == numbers_.end() ? std::nullopt : std::optional(found->second);
     }
-    std::optional<KeyId> key_of(std::uint64_t number) override {
-        const auto found = keys_.find(number);
-        return found == keys_.end() ? std::nullopt : std::optional(found->second);
+    std::vector<std::optional<std::uint64_t>> numbers_of(std::span<const KeyId> keys) override {
+        std::vector<std::optional<std::uint64_t>> numbers;
+        for (const KeyId& key : keys) numbers.push_back(number_of(key));
+        return numbers;
+    }
+    std::optional<std::vector<KeyId>> keys_of(std::span<const std::uint64_t> numbers) override {
+        std::vector<KeyId> keys;
+        for (const std::uint64_t number : numbers) {
+            if (!keys_.contains(number)) return {};
+            keys.push_back(keys_.at(number));
+        }
+        return keys;
     }
 
 private:
