@@ -158,7 +158,8 @@ bool BookFeed::take(const Envelope& envelope, const KeysUsed& used) {
         if (shelf && shelf->change(row.key, envelope.seq, add)) continue;
         const KeyEntry* entry = tables_.find_key(row.key);
         if (!entry) return false;
-        shelf = &shelves_[entry->workspace.slug];
+        const bool is_first = std::exchange(shelf, &shelves_[entry->workspace.slug]) == nullptr;
+        if (is_first) shelf->expect(used.rows);
         if (!shelf->change(row.key, envelope.seq, add)) return false;
     }
     return is_read;

@@ -1,5 +1,6 @@
 #include "projections/statements/book_shelf.hpp"
 
+#include "ledger/base/prefetch.hpp"
 #include "projections/statements/customer_book.hpp"
 #include "projections/statements/period_lines.hpp"
 
@@ -32,6 +33,21 @@ std::size_t posted_bytes(const CustomerBook& book) {
 
 StatementEnd BookShelf::first_end_of(const CustomerBook& book) {
     return {book.open.empty() ? Timestamp::max() : book.open.front().until, book.customer};
+}
+
+// Goes in stages, since each needs what the one before it has asked for.
+void BookShelf::expect(std::span<const UseRow> rows) const {
+    std::vector<const Kept*> books;
+    books.reserve(rows.size());
+    for (const UseRow& row : rows) {
+        const auto place = row.billed ? places_.find(row.key) : places_.end();
+        if (place != places_.end()) books.push_back(&books_[place->second]);
+    }
+    for (const Kept* kept : books) prefetch_object(*kept);
+    std::erase_if(books, [](const Kept* kept) { return kept->book.open.empty(); });
+    for (const Kept* kept : books) prefetch_object(kept->book.open.back());
+    for (const Kept* kept : books)
+        for (const StatementLine& line : kept->book.open.back().sums.lines) prefetch_object(line);
 }
 
 void BookShelf::add(SavedBook saved, std::uint64_t seq) {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <deque>
 #include <set>
+#include <span>
 
 namespace keyledger { inline namespace projections {
 
@@ -32,6 +33,8 @@ public:
         }
         return true;
     }
+    // Prefetches the books that these rows change.
+    void expect(std::span<const UseRow> rows) const;
     void note_saved(const KeyId& customer, std::uint64_t as_of);
 
     // In the order in which they became customers.

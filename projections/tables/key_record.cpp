@@ -240,6 +240,14 @@ bool KeyRecord::has_imported_hash() const {
     return (flags() & imported_hash) != 0;
 }
 
+std::optional<KeyId> KeyRecord::account() const {
+    if ((flags() & extension_flag(Setting::account)) == 0) return {};
+    thread_local KeyState key;
+    std::uint64_t grant = 0;
+    read_all(bytes(), key, grant);
+    return key.settings.account;
+}
+
 bool KeyRecord::is_account() const {
     return (flags() & of_account) != 0;
 }

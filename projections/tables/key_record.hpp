@@ -68,6 +68,7 @@ public:
         std::uint64_t seq = 0;
     };
     Creation creation(const KeyId& id) const;
+    std::optional<KeyId> account() const;  // that the key belongs to
     bool is_account() const;
     bool is_customer() const;
     bool is_identity() const;

@@ -64,10 +64,10 @@ public:
         while (next_) grow_on();
     }
 
-    // Asks for the memory where a hash is looked for, so that `insert` need not wait for it soon.
+    // Asks for the memory where a hash is looked for, so that a later call needn't wait for it.
     void fetch_ahead(std::uint64_t hash) const {
-        const Array& array = *array_.load(std::memory_order_relaxed);
-        __builtin_prefetch(&array.slots[array.first_for(static_cast<std::uint32_t>(hash))], 1);
+        const Array& array = *array_.load();
+        __builtin_prefetch(&array.slots[array.first_for(static_cast<std::uint32_t>(hash))]);
     }
 
     std::size_t size() const { return count_; }

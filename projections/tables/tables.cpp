@@ -2,6 +2,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/keyed_hash.hpp"
+#include "ledger/base/prefetch.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/decide/decide.hpp"
 #include "ledger/rules/erasure.hpp"
@@ -44,13 +45,6 @@ KeyUse unused(const KeyRecord& record) {
     KeyUse use;
     use.last_seq = record.head().seq;
     return use;
-}
-
-// Half of all 48-byte objects straddle two cache lines.
-template <class Small>
-[[gnu::always_inline]] inline void prefetch_whole(const Small* object) {
-    __builtin_prefetch(object);
-    __builtin_prefetch(reinterpret_cast<const char*>(object) + sizeof(Small) - 1);
 }
 
 using Hash128 = std::array<std::uint64_t, 2>;  // low word first
@@ -621,9 +615,9 @@ void KeyEntry::fetch_ahead() const {
 // Of a key that was never used its record tells.
 void KeyEntry::fetch_use_ahead() const {
     const PackedUse* use = use_.load(std::memory_order_relaxed);
-    if (use) return prefetch_whole(use);
-    __builtin_prefetch(record_.load(std::memory_order_relaxed)->bytes().data() +
-                       2 * sizeof(Digest));
+    if (use) return prefetch_object(*use);
+    __builtin_prefetch(reinterpret_cast<const char*>(record_.load(std::memory_order_relaxed)) +
+                       sizeof(KeyRecord) + 2 * sizeof(Digest));
 }
 
 const KeyEntry* Tables::find_key(const KeyId& id) const {
@@ -701,38 +695,53 @@ void Tables::expect(const Event& event) const {
     }
 }
 
-// In steps, since each needs what the one before it asked for.
-void Tables::expect_entries(auto items, auto id_of, bool with_records) const {
-    items = items.first(std::min(items.size(), uses_expected_at_once));
-    std::array<const KeyEntry*, uses_expected_at_once> entries;
-    for (const auto& item : items) by_id_.fetch_ahead(hash_of(id_of(item)));
-    for (std::size_t i = 0; i < items.size(); ++i) {
-        entries[i] = by_id_.find(hash_of(id_of(items[i])),
-                                 [&](std::uint32_t number) { return &keys_[number]; });
-        if (entries[i]) prefetch_whole(entries[i]);
+// Goes in stages, since each needs what the one before it has asked for. The entries that it
+// returns are guesses, because it compares only hashes. They last until this thread's next call.
+std::span<const KeyEntry* const> Tables::expect_entries(const NumberIndex& index, auto items,
+                                                        auto name_of, bool with_records) const {
+    thread_local std::vector<const KeyEntry*> buffer;
+    std::vector<const KeyEntry*>& entries = buffer;
+    entries.clear();
+    for (const auto& item : items) index.fetch_ahead(hash_of(name_of(item)));
+    for (const auto& item : items) {
+        const KeyEntry* entry = index.find(hash_of(name_of(item)),
+                                           [&](std::uint32_t number) { return &keys_[number]; });
+        if (entry) prefetch_object(*entries.emplace_back(entry));
     }
-    for (const KeyEntry* entry : std::span(entries).first(items.size())) {
-        if (entry && with_records) entry->fetch_ahead();
-        if (entry) entry->fetch_use_ahead();
+    for (const KeyEntry* entry : entries) {
+        if (with_records) entry->fetch_ahead();
+        entry->fetch_use_ahead();
     }
-    if (!has_customers()) return;
-    for (const KeyEntry* entry : std::span(entries).first(items.size()))
-        if (entry) entry->fetch_meters_ahead();
+    if (has_customers())
+        for (const KeyEntry* entry : entries) entry->fetch_meters_ahead();
+    return entries;
 }
 
 void Tables::expect_uses(std::span<const UseRow> rows) const {
+    rows = rows.first(std::min(rows.size(), uses_expected_at_once));
     // Customers' rows follow each other, and applying one reads its record and its balances.
     const bool are_billed = !rows.empty() && rows.front().billed.has_value();
-    expect_entries(rows, [](const UseRow& row) { return row.key; }, are_billed);
+    expect_entries(
+        by_id_, rows, [](const UseRow& row) { return row.key; }, are_billed);
     if (!are_billed) return;
-    for (const UseRow& row : rows.first(std::min(rows.size(), uses_expected_at_once)))
-        for (const MeterBalance& balance : row.meters->balances)
-            for (std::size_t at = 0; at < sizeof balance; at += 64)
-                __builtin_prefetch(reinterpret_cast<const char*>(&balance) + at);
+    for (const UseRow& row : rows)
+        for (const MeterBalance& balance : row.meters->balances) prefetch_object(balance);
 }
 
 void Tables::expect_keys(std::span<const KeyId> ids) const {
-    expect_entries(ids, std::identity(), true);
+    expect_entries(by_id_, ids, std::identity(), true);
+}
+
+void Tables::expect_checks(std::span<const Digest> digests) const {
+    std::vector<KeyId> accounts;
+    for (const KeyEntry* key : expect_entries(by_digest_, digests, std::identity(), true)) {
+        by_id_.fetch_ahead(hash_of(key->id));
+        const std::optional<KeyId> account = key->record().account();
+        if (!account) continue;
+        accounts.reserve(digests.size());
+        accounts.push_back(*account);
+    }
+    expect_keys(accounts);
 }
 
 // The tables as a snapshot's, and back.

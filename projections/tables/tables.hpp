@@ -154,6 +154,11 @@ public:
     std::optional<std::size_t> find_key_number(const KeyId& id) const;
     // The key one of whose secrets, ended or not, has that digest or stand-in.
     const KeyEntry* find_digest(const Digest& digest) const;
+    // Prefetches the entries, records and uses of these keys. With many keys, a look-up spends most
+    // of its time on cache misses, and the processor waits for many of them as long as for one.
+    void expect_keys(std::span<const KeyId> ids) const;
+    // The same for the keys with these digests, and for their accounts.
+    void expect_checks(std::span<const Digest> digests) const;
     const WorkspaceEntry* find_workspace(std::string_view slug) const;
     // Also a closed one, but not an erased one. `owner` is tidied().
     const KeyEntry* find_customer(const WorkspaceEntry& workspace, std::string_view owner) const;
@@ -256,11 +261,8 @@ public:
     bool holds(const KeyEntry& entry, std::uint64_t seq) const {
         return !loaded_seqs_.empty() && seq <= loaded_seq(entry);
     }
-    // Asks for the memory where the uses of the first uses_expected_at_once keys are: the processor
-    // waits for all of them as long as for one.
+    // Like expect_keys, for what applying these rows reads.
     void expect_uses(std::span<const UseRow> rows) const;
-    // The same for their records too.
-    void expect_keys(std::span<const KeyId> ids) const;
     // Prefetches the index slots for an event that will be applied a few events from now.
     void expect(const Event& event) const;
 
@@ -338,7 +340,8 @@ private:
     void watch_balance(const KeyEntry& entry, std::uint64_t seq);
     void watch_plan(const WorkspaceEntry& workspace, const PlanSet& set, std::uint64_t seq);
     void narrow_kept_keys();
-    void expect_entries(auto items, auto id_of, bool with_records) const;
+    std::span<const KeyEntry* const> expect_entries(const NumberIndex& index, auto items,
+                                                    auto name_of, bool with_records) const;
     void end_event(const Envelope& envelope, const Digest& leaf);
 
     std::unique_ptr<SessionSpill> spill_;  // may be null; must outlive the reclaimer

@@ -23,6 +23,12 @@ std::span<const RecordedUse> uses_in_tail(const UseTail::Blocks& blocks, std::ui
             std::ranges::upper_bound(uses, seq, {}, &RecordedUse::seq)};
 }
 
+void expect_keys_of(std::span<const RecordedUse> uses, const Tables& tables) {
+    std::vector<KeyId> keys(uses.size());
+    std::ranges::transform(uses, keys.begin(), &RecordedUse::key);
+    tables.expect_keys(keys);
+}
+
 DailyUse daily_use_of(const KeyPlaces::Found& found, const DayOfUse& day, bool is_stated) {
     const std::uint64_t allowed = day.outcome == Outcome::valid ? day.count : 0;
     return {.is_stated = is_stated,
@@ -61,6 +67,7 @@ bool DailyFeed::read_on(std::uint64_t until) {
         if (!uses.empty() && std::ranges::all_of(uses, &RecordedUse::knows_first) &&
             (uses.front().count > 0 || uses.front().units == RecordedUse::Units::overdrawn)) {
             const ReadGuard reading = from_.tables.read();
+            expect_keys_of(uses, from_.tables);
             for (const RecordedUse& use : uses) take_use(use, use.first(), false);
             work += uses.size();
             continue;
