@@ -61,6 +61,14 @@ const SharedCheck* shared_check_in(const Event& event, const IdempotencyRow& cha
     return is_listed ? &stated->checks[charge.shared - 1] : nullptr;
 }
 
+void expect_keys_of(const CheckBatch& checks, const Tables& tables) {
+    std::vector<Digest> digests;
+    digests.reserve(checks.uses.size());
+    for (const auto& use : checks.uses)
+        if (use) digests.push_back(use->digest);
+    tables.expect_checks(digests);
+}
+
 Draft event_without_rows() {
     return {.workspace = std::string(system_slug),
             .stream = {.kind = StreamKind::uses, .key = {}},
@@ -114,6 +122,7 @@ Receipt CheckBatches::add(const CheckBatch& checks, std::set<KeyId>* unstarted) 
     const Digest slot = batch_slot(checks.sender, checks.tag);
     const std::optional<IdempotencyRow> earlier = slot_row(slot);
     const Circumstances given = circumstances();
+    expect_keys_of(checks, builder_.tables_);
     if (!earlier) start_due_plans(checks, given.now, unstarted);
     must_wait_ = has_missed();
     if (must_wait_) return receipt;
@@ -203,9 +212,11 @@ void CheckBatches::decide_checks(const CheckBatch& checks, const Digest& slot,
         if (builder_.uses_ && builder_.uses_->bytes + bytes > use_rows_bytes_max) break;
         Result<Decision> decision = decision_on(given, *use);
         if (!decision) continue;
-        result.verdicts[i] = {VerdictKind::decided, decision->use};
+        result.verdicts[i] = {VerdictKind::decided, std::move(decision->use)};
         if (decision->events.empty()) continue;
         builder_.join(std::move(decision->events.front()), given.now);
+        // Rows are large, and most checks have two.
+        std::get<KeysUsed>(builder_.uses_->event.body).rows.reserve(2 * checks.uses.size());
         mark.set_charged(i);
         if (!use->idempotency) continue;
         const std::uint64_t claim = claim_of(checks.sender, checks.tag, i);

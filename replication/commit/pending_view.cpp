@@ -1,5 +1,6 @@
 #include "replication/commit/pending_view.hpp"
 
+#include "ledger/base/prefetch.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/base/unicode.hpp"
 #include "ledger/rules/erasure.hpp"
@@ -13,6 +14,8 @@
 
 namespace keyledger { inline namespace replication {
 namespace {
+
+constexpr std::size_t key_states_kept = 512;
 
 // Clearing walks all buckets, so a table that one large batch has grown would slow small ones down.
 template <class Map>
@@ -32,6 +35,7 @@ void PendingView::clear() {
     carried_.expire(tables_.ledger_time());
     history_.clear();
     clear_and_shrink(keys_);
+    if (states_.size() > key_states_kept) states_.resize(key_states_kept);
     clear_and_shrink(uses_);
     clear_and_shrink(digests_);
     clear_and_shrink(unbuilt_);
@@ -50,6 +54,15 @@ void PendingView::clear() {
     next_seq_ = tables_.next_seq();
     ledger_time_ = tables_.ledger_time();
     counted_ = false;
+}
+
+KeyState& PendingView::add_state(const KeyId& id) const {
+    KeyState& state =
+        keys_.size() < states_.size() ? states_[keys_.size()] : states_.emplace_back();
+    if (keys_.size() + 2 < states_.size()) prefetch_object(states_[keys_.size() + 2]);
+    [[maybe_unused]] const bool is_new = keys_.emplace(id, &state).second;
+    assert(is_new);
+    return state;
 }
 
 KeyUse& PendingView::counting(const KeyId& id) {
@@ -126,7 +139,7 @@ void PendingView::apply_workspace(const Event& event, const std::string& slug) {
 void PendingView::apply_plan_event(const Event& event, const PlanSet& set) {
     const Envelope& envelope = event.envelope;
     apply_workspace(event, envelope.workspace);
-    for (auto& [id, state] : keys_) with_plan(state);
+    for (KeyState& state : states()) with_plan(state);
     if (!set.recounts()) return;
     each_key(envelope.workspace, [&](const KeyState& state) {
         if (!is_recounted(state, set)) return;
@@ -144,7 +157,7 @@ void PendingView::apply_created(const Event& event, const KeyCreated& created, c
     if (is_sealed(event))
         unbuilt_.emplace(created.key, sealed_->size() - 1);
     else
-        with_plan(keys_.emplace(created.key, born(envelope, created, leaf)).first->second);
+        with_plan(add_state(created.key) = born(envelope, created, leaf));
     uses_.emplace(created.key, KeyUse{}).first->second.last_seq = envelope.seq;
     digests_[created.digest] = created.key;
     created_.push_back(created.key);
@@ -201,15 +214,16 @@ const WorkspaceState* PendingView::workspace(std::string_view slug) const {
 
 const KeyState* PendingView::key(const KeyId& id) const {
     const auto found = keys_.find(id);
-    if (found != keys_.end()) return &found->second;
+    if (found != keys_.end()) return found->second;
     if (const auto unbuilt = unbuilt_.find(id); unbuilt != unbuilt_.end()) {
         const auto& [event, leaf] = (*sealed_)[unbuilt->second];
         const auto& created = std::get<KeyCreated>(event.body);
-        return &with_plan(keys_.emplace(id, born(event.envelope, created, leaf)).first->second);
+        return &with_plan(add_state(id) = born(event.envelope, created, leaf));
     }
     const KeyEntry* entry = tables_.find_key(id);
     if (!entry) return nullptr;
-    KeyState& state = keys_.emplace(id, entry->state()).first->second;
+    KeyState& state = add_state(id);
+    entry->read(state);
     // The tables have resolved its plan, which only a pending change of a workspace can outdate.
     return workspaces_.empty() ? &state : &with_plan(state);
 }
@@ -249,7 +263,7 @@ void PendingView::expect_uses(std::span<const UseRow> rows) const {
 
 void PendingView::expect_keys(std::span<const KeyId> ids) const {
     give_way();
-    tables_.expect_keys(ids);
+    tables_.expect_keys(ids.first(std::min(ids.size(), uses_expected_at_once)));
 }
 
 const KeyState& PendingView::peek_key(const KeyId& id, KeyState& room) const {
@@ -269,7 +283,7 @@ const QuotaLeases& PendingView::quota_leases(const KeyId& id) const {
 
 const KeyState& PendingView::latest(const KeyEntry& committed, KeyState& room) const {
     const auto pending = keys_.find(committed.id);
-    if (pending != keys_.end()) return pending->second;
+    if (pending != keys_.end()) return *pending->second;
     committed.read(room);
     return workspaces_.empty() ? room : with_plan(room);
 }
@@ -351,8 +365,8 @@ PlanUsers PendingView::plan_users(std::string_view workspace, std::string_view s
             users.count(state, sign);
     };
     for (const KeyId& id : created_) key(id);  // brings them into `keys_`
-    for (const auto& [id, state] : keys_) {
-        if (const KeyEntry* committed = tables_.find_key(id)) add(committed->state(), -1);
+    for (const KeyState& state : states()) {
+        if (const KeyEntry* committed = tables_.find_key(state.id)) add(committed->state(), -1);
         add(state, 1);
     }
     return users;
@@ -363,7 +377,7 @@ void PendingView::each_person(const std::string& metadata,
     // These calls bring the candidates into `keys_`, which has all that the batch has changed.
     for (const KeyId& id : tables_.identities().people_with(metadata)) key(id);
     for (const KeyId& id : created_) key(id);
-    for (const auto& [id, state] : keys_)
+    for (const KeyState& state : states())
         if (state.origin == Origin::person && state.settings.metadata == metadata) visit(state);
 }
 

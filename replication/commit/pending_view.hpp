@@ -14,13 +14,14 @@
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -118,6 +119,9 @@ private:
     void set_quota_leases(const KeyId& id, QuotaLeases leases) override;
     void end_quota_leases(const EdgeStopped& stopped) override;
 
+    // Adds the key to `keys_`. The caller must overwrite the state that it returns.
+    KeyState& add_state(const KeyId& id) const;
+    auto states() const { return states_ | std::views::take(keys_.size()); }
     KeyUse& counting(const KeyId& id);
     // As the batch has left it; else read into `room`.
     const KeyState& latest(const KeyEntry& committed, KeyState& room) const;
@@ -136,7 +140,10 @@ private:
     PendingHistory history_;
     LedgerState state_;
     // Those that have changed, and those that were asked for: the tables hold them packed.
-    mutable std::unordered_map<KeyId, KeyState, KeyIdHash> keys_;
+    mutable boost::unordered_flat_map<KeyId, KeyState*, KeyIdHash> keys_;
+    // `keys_` points to the first of these. The others are left from earlier batches: reading a key
+    // into one of them allocates nothing.
+    mutable std::deque<KeyState> states_;
     // Those that have changed, but for what `unapplied_` says of them.
     boost::unordered_flat_map<KeyId, KeyUse, KeyIdHash> uses_;
     PendingFlushes unapplied_;
