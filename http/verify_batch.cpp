@@ -8,9 +8,11 @@
 #include "http/wire/media_type.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/base/prefetch.hpp"
 #include "ledger/base/result.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/base/text.hpp"
+#include "ledger/values/secret.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/bind_cancellation_slot.hpp>
@@ -37,6 +39,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr std::string_view result_lines_type = "application/x-ndjson";
+constexpr std::size_t usual_answer_bytes = 1000;
 constexpr std::string_view traceparent_name = "traceparent";
 // Each check has its own, in members of its item.
 constexpr std::array<std::string_view, 4> item_header_names{
@@ -94,6 +97,7 @@ public:
 
     // Appends a line for each check that is answered at once. The others begin with `start`.
     void ask(const std::vector<std::string_view>& items, std::string& lines) {
+        expect_keys(items);
         std::unique_ptr<BatchedCheck> check;
         for (std::size_t index = 0; index < items.size(); ++index) {
             if (!check) check = std::make_unique<BatchedCheck>(*this);
@@ -102,7 +106,7 @@ public:
             if (!prepared) {
                 const FieldFault fault = prepared.error();
                 answer_problem(open.exchange, std::span(&fault, 1));
-            } else if (service_.answer_now(open)) {
+            } else if (answer_now(open)) {
                 service_.finish(open);
             } else {
                 waiting_.push_back(std::exchange(check, nullptr));
@@ -155,6 +159,7 @@ public:
     // Call it just before the lines are sent: a check keeps its cost only if they can arrive.
     void take_results(std::string& lines) {
         const bool has_left = caller_may_have_left();
+        lines.reserve(lines.size() + finished_.size() * usual_answer_bytes);
         for (BatchedCheck* check : finished_) {
             PendingCharge charge = std::move(check->open->progress.charge);
             if (charge && has_left) {
@@ -179,6 +184,7 @@ public:
         }
         co_return std::exchange(lines_, {});
     }
+    bool is_finished() const override { return !has_open_checks(); }
     bool is_cut() const override { return has_open_checks(); }
     bool is_brief() const override { return true; }
 
@@ -219,6 +225,31 @@ private:
         bool is_finished = false;
     };
 
+    void expect_keys(const std::vector<std::string_view>& items) const {
+        std::vector<Digest> digests;
+        digests.reserve(items.size());
+        for (const std::string_view item : items)
+            digests.push_back(digest_of_token(probable_token(item)));
+        service_.data().expect_checks(digests);
+    }
+
+    // A caller's key that has no limits is judged for the first check only, and counted for each.
+    bool answer_now(OpenRequest& open) {
+        RequestTrail& trail = open.exchange.trail;
+        if (caller_trail_.held) {
+            open.progress.caller = caller_;
+            trail = caller_trail_;
+            return service_.answer_now(open);
+        }
+        const bool is_answered = service_.answer_now(open);
+        if (open.progress.caller.key == CallerKey::shown && trail.held && !trail.held->has_limits) {
+            caller_ = open.progress.caller;
+            caller_trail_ = trail;
+            caller_trail_.cause.clear();
+        }
+        return is_answered;
+    }
+
     // For the few checks that wait for more than a commit: a slow hash, a light edge's limits, the
     // record of a denial.
     void answer_alone(BatchedCheck& check) {
@@ -234,25 +265,33 @@ private:
         for (std::size_t missing = listed_.size(); missing > 0;) {
             std::vector<CommittedUse> verdicts = co_await list_->take();
             missing -= verdicts.size();
-            std::vector<std::size_t> answered;
             std::uint64_t seq = 0;
-            for (CommittedUse& committed : verdicts) {
-                const std::size_t position = committed.position;
-                OpenRequest& open = *listed_[position]->open;
-                if (service_.data().answer_committed(DataRoute::verify, {}, open.exchange,
-                                                     open.progress, std::move(committed)) ||
-                    is_abandoned_) {
-                    answered.push_back(position);
-                    seq = std::max(seq, open.exchange.seq);
-                } else {
-                    answer_alone(*std::exchange(listed_[position], nullptr));
-                }
-            }
-            if (!answered.empty() && !is_abandoned_) co_await service_.wait_until_shown(seq);
+            for (const CommittedUse& committed : verdicts) seq = std::max(seq, committed.seq);
+            if (!is_abandoned_) co_await service_.wait_until_shown(seq);
             check_counts.count_if_late(began, verdicts.size());
-            for (const std::size_t position : answered) {
-                service_.finish(*listed_[position]->open);
-                note_end(*std::exchange(listed_[position], nullptr), nullptr);
+            answer_committed(verdicts);
+        }
+    }
+
+    void answer_committed(std::vector<CommittedUse>& verdicts) {
+        std::vector<Digest> digests;
+        digests.reserve(verdicts.size());
+        for (const CommittedUse& committed : verdicts)
+            prefetch_object(*listed_[committed.position]);
+        for (const CommittedUse& committed : verdicts)
+            digests.push_back(listed_[committed.position]->open->progress.due->digest);
+        service_.data().expect_checks(digests);
+        for (CommittedUse& committed : verdicts) {
+            BatchedCheck*& listed = listed_[committed.position];
+            OpenRequest& open = *listed->open;
+            listed->response.body.reserve(usual_answer_bytes);
+            if (service_.data().answer_committed(DataRoute::verify, {}, open.exchange,
+                                                 open.progress, std::move(committed)) ||
+                is_abandoned_) {
+                service_.finish(open);
+                note_end(*std::exchange(listed, nullptr), nullptr);
+            } else {
+                answer_alone(*std::exchange(listed, nullptr));
             }
         }
     }
@@ -306,6 +345,8 @@ private:
     std::string lines_;  // that the stream has not yielded yet
     std::vector<Header> headers_;
     std::vector<Header> defaults_;  // for the items that lack the corresponding member
+    Admitted caller_;
+    RequestTrail caller_trail_;  // holds a use once `caller_` is valid for all checks
     std::vector<std::unique_ptr<BatchedCheck>> waiting_;
     std::shared_ptr<CheckList> list_;
     std::vector<BatchedCheck*> listed_;    // by position in `list_`; null once it has left the list

@@ -44,23 +44,33 @@ EdgeVerdict verdict_on_use(const Submitted& submitted) {
 // What other threads hand in. A PendingCharge may outlive the forwarder, and so shares this.
 struct CheckForwarder::Inbox : std::enable_shared_from_this<Inbox> {
     struct Handed {
-        std::vector<UseKey> uses;
         std::shared_ptr<CheckList> list;
         Steady::time_point time;
     };
 
-    // Returns false, and leaves the item, if the forwarder has stopped.
-    template <class Item>
-    bool add(std::vector<Item>& items, Item& item) {
+    // Returns false if the forwarder has stopped.
+    bool add(const std::shared_ptr<CheckList>& list) {
         const std::scoped_lock lock(mutex);
         if (!owner) return false;
-        if (checks.empty() && withdrawals.empty()) {
-            asio::post(owner->executor_, [self = shared_from_this()] {
-                if (self->owner) self->owner->work();
-            });
-        }
-        items.push_back(std::move(item));
+        checks.push_back({list, Steady::now()});
+        if (list->uses.size() < quiet_for)
+            quiet_for -= list->uses.size();
+        else
+            wake();
         return true;
+    }
+    void add(const OwedRefund& refund) {
+        const std::scoped_lock lock(mutex);
+        if (!owner) return;
+        withdrawals.push_back(refund);
+        wake();
+    }
+
+    void wake() {
+        if (std::exchange(is_woken, true)) return;
+        asio::post(owner->executor_, [self = shared_from_this()] {
+            if (self->owner) self->owner->work();
+        });
     }
 
     void close() {
@@ -72,6 +82,10 @@ struct CheckForwarder::Inbox : std::enable_shared_from_this<Inbox> {
     CheckForwarder* owner = nullptr;
     std::vector<Handed> checks;
     std::vector<OwedRefund> withdrawals;
+    // Fewer checks than this would only wait for a running batch, whose end empties the inbox. So
+    // they don't wake the forwarder, which would cost each of them two switches between threads.
+    std::size_t quiet_for = 0;
+    bool is_woken = false;
 };
 
 bool CheckForwarder::Flight::is_awaited() const {
@@ -113,10 +127,9 @@ void CheckForwarder::resume(const std::string& directory) {
 }
 
 std::shared_ptr<CheckList> CheckForwarder::commit(std::vector<UseKey> uses) {
-    auto list = std::make_shared<CheckList>(uses.size());
-    Inbox::Handed handed{std::move(uses), list, Steady::now()};
-    if (inbox_->add(inbox_->checks, handed)) return list;
-    return CheckList::refused(handed.uses.size(), Unavailable::stopping);
+    auto list = std::make_shared<CheckList>(std::move(uses));
+    if (!inbox_->add(list)) list->refuse(Unavailable::stopping);
+    return list;
 }
 
 asio::awaitable<void> CheckForwarder::stop() {
@@ -148,12 +161,14 @@ void CheckForwarder::empty_inbox() {
         lists.swap(inbox_->checks);
         std::ranges::copy(inbox_->withdrawals, std::back_inserter(withdrawals_));
         inbox_->withdrawals.clear();
+        inbox_->quiet_for = 0;
+        inbox_->is_woken = false;
     }
-    for (auto& [uses, list, time] : lists) {
-        for (std::size_t i = 0; i < uses.size(); ++i) {
-            Waiter waiter{list, i, time + (uses[i].has_fallback ? fallback_after : patience_)};
-            if (uses[i].idempotency) waiter.slot = uses[i].idempotency->slot;
-            queue_.push_back({std::move(uses[i]), std::move(waiter)});
+    for (const auto& [list, time] : lists) {
+        for (std::size_t i = 0; i < list->uses.size(); ++i) {
+            const UseKey& use = list->uses[i];
+            queue_.push_back({list, i, time + (use.has_fallback ? fallback_after : patience_)});
+            if (use.idempotency) queue_.back().slot = use.idempotency->slot;
         }
     }
 }
@@ -161,29 +176,36 @@ void CheckForwarder::empty_inbox() {
 void CheckForwarder::work() {
     empty_inbox();
     if (is_stopped_ || route_.is_cut_off()) {
-        for (Queued& queued : queue_) refuse(queued.waiter);
+        for (Waiter& waiter : queue_) refuse(waiter);
         queue_.clear();
     }
     replies_.send();
     if (is_stopped_) return;
     launch_withdrawals();
-    launch_checks();
-    if (!flights_.empty() && !std::exchange(is_watching_, true)) spawn(watch());
+    const std::size_t quiet_for = launch_checks();
+    if (flights_.empty()) return;
+    if (!std::exchange(is_watching_, true)) spawn(watch());
+    if (route_.is_cut_off()) return;  // new checks are refused at once
+    const std::scoped_lock lock(inbox_->mutex);
+    inbox_->quiet_for = quiet_for;
 }
 
-void CheckForwarder::launch_checks() {
+std::size_t CheckForwarder::launch_checks() {
     auto awaited = static_cast<std::size_t>(std::ranges::count_if(flights_, [](const auto& lane) {
         return !lane.second.is_resting && lane.second.is_awaited();
     }));
+    // What doesn't fit into one batch follows at once, so that it shares the commit.
+    const bool sends_all = awaited < route_.batches_wanted();
     for (; !queue_.empty() && flights_.size() < check_lanes; ++awaited) {
-        const bool is_full = queue_.size() >= batch_checks_max;
-        if (awaited >= (is_full ? awaited_batches_max : route_.batches_wanted())) return;
+        if (awaited >= awaited_batches_max || (!sends_all && queue_.size() < batch_checks_max))
+            break;
         Flight& flight = new_flight();
         const std::size_t count = std::min(queue_.size(), batch_checks_max);
         flight.batch.uses.reserve(count);
         flight.waiters.reserve(count);
         for (std::size_t bytes = 0; flight.waiters.size() < count; queue_.pop_front()) {
-            auto& [use, waiter] = queue_.front();
+            Waiter& waiter = queue_.front();
+            UseKey& use = waiter.list->uses[waiter.position];
             bytes += stored_bytes_max(use) + use.origin.size();
             if (bytes > use_rows_bytes_max && !flight.waiters.empty()) break;
             flight.batch.uses.emplace_back(std::move(use));
@@ -191,6 +213,8 @@ void CheckForwarder::launch_checks() {
         }
         spawn(fly(flight));
     }
+    if (awaited < route_.batches_wanted()) return 0;
+    return batch_checks_max - std::min(queue_.size(), batch_checks_max);
 }
 
 // They travel apart from checks, which a leader of an older version can decide without them.
@@ -255,8 +279,10 @@ asio::awaitable<void> CheckForwarder::fly(Flight& flight) {
         co_await sleep(flight.is_awaited() ? forwarder_tick : unawaited_batch_pause);
     }
     for (std::size_t i = batch.uses.size(); i-- > 0;) {
-        if (flight.waiters[i].list)
-            queue_.push_front({std::move(*batch.uses[i]), std::move(flight.waiters[i])});
+        Waiter& waiter = flight.waiters[i];
+        if (!waiter.list) continue;
+        waiter.list->uses[waiter.position] = std::move(*batch.uses[i]);
+        queue_.push_front(std::move(waiter));
     }
     if (batch.uses.empty()) is_withdrawing_ = false;
     const std::uint8_t lane = batch.tag.lane;
@@ -273,10 +299,8 @@ PendingCharge CheckForwarder::charge_of(const Flight& flight, std::size_t positi
         slot && (flight.batch.is_repeat || verdict.kind == VerdictKind::replayed);
     if (!all.event || !(verdict.is_charged() || may_claim)) return {};
     const Withdrawal check{flight.batch.tag, *all.event, static_cast<std::uint8_t>(position), slot};
-    return PendingCharge(
-        [inbox = inbox_, refund = OwedRefund{flight.batch.sender, check}]() mutable {
-            inbox->add(inbox->withdrawals, refund);
-        });
+    const OwedRefund refund{flight.batch.sender, check};
+    return PendingCharge([inbox = inbox_, refund] { inbox->add(refund); });
 }
 
 // Returns false if some checks must go into another batch.
@@ -324,9 +348,9 @@ void CheckForwarder::refuse_hopeless() {
     const auto is_over = [now = Steady::now()](const Waiter& waiter) {
         return waiter.list && (now >= waiter.deadline || waiter.list->is_abandoned());
     };
-    for (Queued& queued : queue_)
-        if (is_over(queued.waiter)) refuse(queued.waiter);
-    std::erase_if(queue_, [](const Queued& queued) { return !queued.waiter.list; });
+    for (Waiter& waiter : queue_)
+        if (is_over(waiter)) refuse(waiter);
+    std::erase_if(queue_, [](const Waiter& waiter) { return !waiter.list; });
     for (auto& [lane, flight] : flights_) {
         const bool may_have_arrived = flight.is_sent || flight.batch.is_repeat;
         if (!may_have_arrived && route_.is_cut_off()) refuse(flight);

@@ -71,10 +71,6 @@ private:
         bool may_be_charged = false;
         int undecided = 0;  // how often the leader has left it so
     };
-    struct Queued {
-        UseKey use;
-        Waiter waiter;
-    };
     struct Flight {
         CheckBatch batch;
         std::vector<Waiter> waiters;  // one for each use
@@ -86,7 +82,8 @@ private:
 
     void work();
     void empty_inbox();
-    void launch_checks();
+    // Returns how many more checks can arrive before another batch would leave.
+    std::size_t launch_checks();
     void launch_withdrawals();
     Flight& new_flight();
     boost::asio::awaitable<void> fly(Flight& flight);
@@ -109,7 +106,7 @@ private:
     UnsettledFile file_{logger_};
     Digest sender_{};
     std::uint64_t batches_ = 0;
-    std::deque<Queued> queue_;
+    std::deque<Waiter> queue_;
     std::deque<OwedRefund> withdrawals_;
     std::map<std::uint8_t, Flight> flights_;  // by lane
     ReplyBatch replies_;

@@ -7,10 +7,9 @@ void PendingCharge::Withdraw::operator()(std::function<void()>* withdraw) const 
     if (*owned) (*owned)();
 }
 
-std::shared_ptr<CheckList> CheckList::refused(std::size_t checks, Unavailable why) {
-    auto list = std::make_shared<CheckList>(checks);
-    for (std::size_t i = 0; i < checks; ++i) list->arrived_.emplace_back(why).position = i;
-    return list;
+void CheckList::refuse(Unavailable why) {
+    const std::scoped_lock lock(mutex_);
+    for (std::size_t i = 0; i < uses.size(); ++i) arrived_.emplace_back(why).position = i;
 }
 
 boost::asio::awaitable<std::vector<CommittedUse>> CheckList::take() {

@@ -56,8 +56,11 @@ struct CommittedUse {
 // Most lists get all of theirs at once, but a check that is slow holds back no other.
 class CheckList {
 public:
-    explicit CheckList(std::size_t checks) { arrived_.reserve(checks); }
-    static std::shared_ptr<CheckList> refused(std::size_t checks, Unavailable why);
+    explicit CheckList(std::vector<UseKey> checks) : uses(std::move(checks)) {
+        arrived_.reserve(uses.size());
+    }
+    // Instead of handing it in.
+    void refuse(Unavailable why);
 
     // Waits until there are new verdicts, and returns them. Call it only while some are missing.
     // Cancelling it abandons the list.
@@ -68,6 +71,7 @@ public:
     // For the side that commits. The caller wakes up when `replies` are sent.
     void add(CommittedUse committed, ReplyBatch& replies);
     bool is_abandoned() const;
+    std::vector<UseKey> uses;  // each is moved out while it is in a batch
 
 private:
     mutable std::mutex mutex_;  // guards all that follows

@@ -256,6 +256,7 @@ HttpTask<bool> Connection<Stream>::send_stream() {
         }
         if (piece.empty()) co_return !stream.is_cut();
         talk_->piece(piece);
+        if (stream.is_finished()) co_return true;  // one write takes the piece and the end
         if (!write_at_once()) {
             if (!co_await write()) co_return false;
         }

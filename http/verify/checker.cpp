@@ -188,9 +188,9 @@ bool hold_in_trail(const Check& check, RequestTrail& trail) {
     if (trail.holds == HoldUses::of_bound_keys && !check.state->settings.resource) return false;
     CountedUse use = counted_use(check, true);
     use.meters = nullptr;  // they wouldn't last, and an administrator's key counts on none
-    trail.held =
-        std::make_shared<HeldUse>(HeldUse{use, check.key->id, std::string(use.scope),
-                                          std::string(use.resource), check.question->address});
+    trail.held = std::make_shared<HeldUse>(HeldUse{use, check.key->id, std::string(use.scope),
+                                                   std::string(use.resource),
+                                                   check.question->address, !check.limits.empty()});
     return true;
 }
 

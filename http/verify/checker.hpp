@@ -29,6 +29,7 @@ struct HeldUse {
     KeyId key;
     std::string scope, resource;
     std::optional<Address> address;
+    bool has_limits = true;  // so the next use may be refused
     std::optional<std::string> bound_workspace{};
 };
 

@@ -133,17 +133,19 @@ bool DataPlane::answer_now(DataRoute route, std::string_view rest, Exchange& exc
     }
     if (caller_may_have_left(exchange) || awaits_receipt_key(route, exchange)) [[unlikely]]
         return false;
-    std::string decoded;
-    const Credential credential = caller_credential(route, exchange.request, decoded);
-    if (credential.kind == CredentialKind::one) {
-        const auto may_ask = admit_key_now(route, credential.token, exchange, progress);
-        if (!may_ask) return false;
-        if (!*may_ask) {
-            offer_basic(route, exchange.response);
-            return true;
+    if (progress.caller.key != CallerKey::shown) {
+        std::string decoded;
+        const Credential credential = caller_credential(route, exchange.request, decoded);
+        if (credential.kind == CredentialKind::one) {
+            const auto may_ask = admit_key_now(route, credential.token, exchange, progress);
+            if (!may_ask) return false;
+            if (!*may_ask) {
+                offer_basic(route, exchange.response);
+                return true;
+            }
+        } else if (!is_trusted(route, exchange)) {
+            return false;
         }
-    } else if (!is_trusted(route, exchange)) {
-        return false;
     }
     HashSearch search(old_hashes_, HashSearch::Purpose::check);
     LimitWait limits;

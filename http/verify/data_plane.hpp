@@ -29,6 +29,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -76,6 +77,12 @@ public:
     bool may_send_body(const Request& request) const;
     // Whether the caller is trusted, or names a key that may check from there. Counts nothing.
     bool may_check(const Request& request) const;
+
+    // As Tables::expect_checks.
+    void expect_checks(std::span<const Digest> digests) const {
+        const ReadGuard reading = checker_.tables().read();
+        checker_.tables().expect_checks(digests);
+    }
 
     // Answers at once and returns true, or returns false if `answer` must be awaited with the same
     // `progress`. `rest` is the path behind the route's own part.

@@ -61,7 +61,9 @@ public:
     const CheckBudget& check_budget() const override { return sequencer_.check_budget(); }
     std::shared_ptr<CheckList> commit(std::vector<UseKey> uses) override {
         if (forwarder_) return forwarder_->commit(std::move(uses));
-        return CheckList::refused(uses.size(), Unavailable::stopping);
+        auto list = std::make_shared<CheckList>(std::move(uses));
+        list->refuse(Unavailable::stopping);
+        return list;
     }
     std::function<bool()> hurry_uses() override { return sequencer_.hurry_uses(); }
 

@@ -127,6 +127,15 @@ std::vector<FieldFault> explain_verify_batch(std::string_view body) {
     return {};
 }
 
+std::string_view probable_token(std::string_view item) {
+    constexpr std::string_view name = R"("token")";
+    const std::size_t at = item.find(name);
+    if (at == std::string_view::npos) return {};
+    ValueScanner scanner(item.substr(at + name.size()));
+    const std::string_view value = scanner.take(':') ? scanner.take_value() : "";
+    return value.starts_with('"') ? value.substr(1, value.size() - 2) : "";
+}
+
 // A member that stays is copied with the separator before it, unless it is the first that stays.
 // Whatever can't be scanned is copied whole, and the reader of checks refuses it.
 Result<void, FieldFault> read_verify_item(std::string_view text, VerifyItem& item) {

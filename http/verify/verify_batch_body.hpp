@@ -21,6 +21,9 @@ std::vector<std::string_view> split_verify_batch(std::string_view body);
 // What is wrong with a body that could not be split.
 std::vector<FieldFault> explain_verify_batch(std::string_view body);
 
+// A quick guess, which is good only for prefetching.
+std::string_view probable_token(std::string_view item);
+
 struct VerifyItem {
     // The item without the members below, and otherwise unchanged: a retry is recognized by the
     // hash of these bytes, and may come alone.
