@@ -4,7 +4,7 @@ import statistics
 
 from common import print_table, short, spread
 
-from guards.figures import FIGURES, GUARDED, PAID, RELEASED, SERVER, Figure, added_latency
+from guards.figures import FIGURES, GUARDED, RELEASED, SERVER, Figure, added_latency
 from guards.rounds import Round, Rounds
 
 SATURATED = 0.9
@@ -59,7 +59,7 @@ def print_costs(rounds: dict[str, Rounds]) -> None:
     print_table(["application", "case", *columns], rows)
     if any(name.startswith(SERVER) for name in rounds):
         print(f'\nFor "{SERVER}", the application is the load generator.')
-    for case, ones in (rounds.get(SERVER, {}) | rounds.get(PAID, {})).items():
+    for case, ones in rounds.get(SERVER, {}).items():
         if median(ones, "store_busy") < SATURATED or median(ones, "busy") > SATURATED:
             print(f"**The load may not have saturated {case}: compare the stores' CPU times.**")
 

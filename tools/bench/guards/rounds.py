@@ -3,6 +3,7 @@
 import contextlib
 import ctypes
 import json
+import os
 import pathlib
 import random
 import time
@@ -29,6 +30,7 @@ IN_BATCHES = ("-connections", "4", "-depth", "50")
 ONE_BY_ONE = ("-connections", "32", "-depth", "1")  # as behind a gateway
 # V8 compiles on the application's only core. Until it is done, requests cost several times as much.
 NODE_WARM_UPS = 5
+WARM_UP_CHECKS = 5  # for each customer
 LIMIT_HEADERS = {b"ratelimit", b"ratelimit-policy"} | {
     b"x-ratelimit-" + name for name in (b"limit", b"remaining", b"reset")
 }
@@ -143,36 +145,40 @@ class Requests:
 
 
 class Batches:
-    """batches.go asks the store from the applications' core, so the store has one to itself."""
+    """batches.go asks the store. If that is held to one core, the sender is held to the other."""
 
     def __init__(
         self, sender: pathlib.Path, tokens: pathlib.Path, store: Store, *flags: str
     ) -> None:
         self.store = store
+        self.cores = len(os.sched_getaffinity(store.process.child.pid))
         self.command: list[object] = [sender, *flags]
         if isinstance(store, InRedis):
             self.command += [tokens, store.redis.port, *store.call]
         else:
             self.command += ["-caller", store.caller, tokens, store.server.port]
 
-    def warm_up(self, checks: int) -> "Batches":
-        """A customer's first check of a month costs more than later ones."""
-        self.store.prepare()
-        while checks > 0:
-            checks -= int(self.load()["requests"])
-        wait_until_quiet(self.store.process)
-        return self
-
     def load(self) -> Round:
-        result: Round = json.loads(run(pinned(APPLICATION_CORE, self.command)))
+        core = APPLICATION_CORE if self.cores == 1 else None
+        result: Round = json.loads(run(pinned(core, self.command)))
         checks, seconds, spent = result["requests"], result["seconds"], result.pop("cpu")
         rates = {"per_second": checks / seconds, "us": 1e6 * spent / checks}
         return result | rates | {"busy": spent / seconds}
 
     def __call__(self) -> Round:
         result = checked(self.store, self.load)
-        # A store that is still recording after the round could not keep that rate up on one core.
-        return result | {"per_second": result["per_second"] / max(1, result["store_busy"])}
+        # A store that is still recording after the round could not keep that rate up on its cores.
+        busy = result["store_busy"] + (result["busy"] if self.cores > 1 else 0)
+        return result | {"per_second": result["per_second"] / max(1, busy / self.cores)}
+
+
+def warm_up(sender: pathlib.Path, tokens: pathlib.Path, store: Store, customers: int) -> None:
+    """A customer's first check of a month costs more than later ones, in both stores."""
+    batches, checks = Batches(sender, tokens, store, *IN_BATCHES), WARM_UP_CHECKS * customers
+    store.prepare()
+    while checks > 0:
+        checks -= int(batches.load()["requests"])
+    wait_until_quiet(store.process)
 
 
 def alternate(title: str, cases: Mapping[str, Callable[[], Round]], count: int) -> Rounds:
