@@ -254,11 +254,12 @@ asio::awaitable<void> CheckForwarder::fly(Flight& flight) {
             if (settle(flight, *receipt)) break;
             flight.is_resting = true;
             work();
-            // Most next plans start within milliseconds, so the first pauses are short.
+            // The first retry needs no pause: these checks may only not have fitted into the event.
+            // Most next plans start within milliseconds, so the pauses after it are short.
             const int tries =
                 std::ranges::max_element(flight.waiters, {}, &Waiter::undecided)->undecided;
             Duration pause = 2 * forwarder_tick;
-            if (receipt->checks.event) pause = std::min(pause, tries * first_undecided_pause);
+            if (receipt->checks.event) pause = std::min(pause, (tries - 1) * first_undecided_pause);
             // Resting batches must leave lanes for the other checks.
             if (flights_.size() < check_lanes / 2) co_await sleep(pause);
             break;

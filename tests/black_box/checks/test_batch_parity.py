@@ -42,7 +42,7 @@ EXPECTED_CODES = {
 CHANGES = (
     ("POST", ":revoke", {}, "revoked"),
     ("POST", ":suspend", {}, "suspended"),
-    ("PATCH", "", {"scopes": []}, "insufficient_scope"),
+    ("PUT", "/scopes", {"scopes": []}, "insufficient_scope"),
     ("PATCH", "", {"quota": {"limit": 1, "window": None}}, "quota_exceeded"),
 )
 # What depends on the moment, or on the order of the checks. The last two are in limit headers.
@@ -249,7 +249,7 @@ class Twin:
     def spent(self, payer: Payer) -> int:
         """What the payer's quota has counted."""
         path = f"/v1/keys/{self.keys[payer.name, 0]['key']['id']}"
-        if payer.customer is not None:
+        if payer.customer:
             path = f"{self.path}/customers/{payer.name}"
         document = self.case.read(path).json
         balance = document.get("limits", document)["quota"]

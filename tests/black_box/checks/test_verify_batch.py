@@ -266,23 +266,45 @@ class Callers(BatchCase):
         results = results_of(answer, 1) if answer.status == 200 else [answer]
         self.assertEqual(outcomes(results), outcomes([alone]))
 
-    def test_the_callers_key_is_used_once_for_each_check(self) -> None:
-        for scope, limits in (("keys:check", {}), ("keys:verify", {"quota": EXACT})):
-            caller = self.admin([scope], **limits)
-            results = ask_batch(self.stranger(caller.token), 2 * checks_of(self.free, self.paid))
-            self.assertEqual(outcomes(results), 4 * [(200, "valid")])
-            self.used(caller.id, {"valid": 4})
-        self.assertEqual(self.spent(caller), 4)
+    def bindings(self) -> tuple[dict, dict]:
+        """A batch judges a bound caller only once, unless that has limits."""
+        return {}, {"resource": {"kind": "workspace", "id": self.home}}
 
-    def test_the_callers_rate_limit_counts_each_check(self) -> None:
-        caller = self.admin(["keys:check"], rateLimit={"limit": 3, "window": "366d"})
-        results = ask_batch(self.stranger(caller.token), 5 * checks_of(self.paid), AS_LINES)
-        counts = collections.Counter(outcomes(results))
-        self.assertEqual(counts, {(200, "valid"): 3, (429, "too_many_requests"): 2})
-        for result in results:
-            self.assertEqual(result.header("Retry-After") is not None, result.status == 429)
-        self.used(caller.id, {"valid": 3, "rate_limited": 2})
-        self.assertEqual(self.spent(self.paid), 3)
+    def test_the_callers_key_is_used_once_for_each_check(self) -> None:
+        checks = 2 * checks_of(self.free, self.paid)
+        for binding in self.bindings():
+            for scope, limits in (("keys:check", {}), ("keys:verify", {"quota": EXACT})):
+                caller = self.admin([scope], **limits, **binding)
+                results = ask_batch(self.stranger(caller.token), checks)
+                self.assertEqual(outcomes(results), 4 * [(200, "valid")])
+                self.used(caller.id, {"valid": 4})
+            self.assertEqual(self.spent(caller), 4)
+
+    def test_the_callers_limits_can_end_in_the_middle_of_a_batch(self) -> None:
+        rate, quota = {"limit": 3, "window": "366d"}, {"limit": 3, "window": None}
+        allowed = 0
+        for binding in self.bindings():
+            for name, limit, denial in (
+                ("rateLimit", rate, "rate_limited"),
+                ("quota", quota, "quota_exceeded"),
+            ):
+                caller = self.admin(["keys:check"], **{name: limit}, **binding)
+                results = ask_batch(self.stranger(caller.token), 5 * checks_of(self.paid), AS_LINES)
+                counts = collections.Counter(outcomes(results))
+                self.assertEqual(counts, {(200, "valid"): 3, (429, "too_many_requests"): 2})
+                for result in results:
+                    may_retry = result.status == 429 and limit is rate
+                    self.assertEqual(result.header("Retry-After") is not None, may_retry)
+                self.used(caller.id, {"valid": 3, denial: 2})
+                allowed += 3
+                self.assertEqual(self.spent(self.paid), allowed)
+
+    def test_a_refused_check_is_not_held_against_those_after_it(self) -> None:
+        caller = self.admin(["keys:check"], **self.bindings()[1])
+        checks = checks_of(self.free, workspace="system") + checks_of(self.free, self.paid)
+        results = ask_batch(self.stranger(caller.token), checks)
+        self.assertEqual(outcomes(results), [(403, "forbidden"), *2 * [(200, "valid")]])
+        self.used(caller.id, {"valid": 2, "wrong_workspace": 1})
 
     def test_a_bound_caller_learns_nothing_about_other_workspaces(self) -> None:
         caller = self.admin(["keys:check"], resource={"kind": "workspace", "id": self.home})

@@ -175,4 +175,20 @@ TEST_CASE("of more keys than there is room for, those asked for lately are known
     CHECK_FALSE(values.find(others));
 }
 
+TEST_CASE("keys that are looked up together get their own values, in their order") {
+    constexpr std::uint64_t count = 300;
+    RecentValues<std::uint64_t> values;
+    std::vector<std::uint64_t> keys;
+    std::vector<std::optional<std::uint64_t>> expected;
+    for (std::uint64_t i = 0; i < count; ++i) {
+        const std::uint64_t key = keys.emplace_back(i * 7 % (count - 1));
+        expected.emplace_back();
+        if (key % 3 == 0) continue;
+        values.put(key, key + 1);
+        expected.back() = key + 1;
+    }
+    CHECK(values.find_all(keys) == expected);
+    CHECK(values.find_all({}).empty());
+}
+
 }  // namespace keyledger
