@@ -260,40 +260,60 @@ private:
                        asio::bind_cancellation_slot(check.cancelled.slot(), std::move(finish)));
     }
 
+    // An answer is written as soon as its verdict arrives, because its receipt states that time.
+    // Each group of verdicts then waits for this node by itself, or the waits would add up.
     asio::awaitable<void> answer_listed() {
         const auto began = std::chrono::steady_clock::now();
         for (std::size_t missing = listed_.size(); missing > 0;) {
             std::vector<CommittedUse> verdicts = co_await list_->take();
             missing -= verdicts.size();
-            std::uint64_t seq = 0;
-            for (const CommittedUse& committed : verdicts) seq = std::max(seq, committed.seq);
-            if (!is_abandoned_) co_await service_.wait_until_shown(seq);
-            check_counts.count_if_late(began, verdicts.size());
-            answer_committed(verdicts);
+            const std::vector<BatchedCheck*> answered = answer_committed(verdicts);
+            check_counts.count_if_late(began, verdicts.size() - answered.size());
+            if (answered.empty()) continue;
+            auto end = [self = shared_from_this(), answered,
+                        began](const std::exception_ptr& failure) {
+                check_counts.count_if_late(began, answered.size());
+                for (BatchedCheck* check : answered) self->note_end(*check, failure);
+            };
+            asio::co_spawn(wakeup_->get_executor(), finish_when_shown(answered), std::move(end));
         }
     }
 
-    void answer_committed(std::vector<CommittedUse>& verdicts) {
+    // Takes the checks off the list, and returns those that have their answer.
+    std::vector<BatchedCheck*> answer_committed(std::vector<CommittedUse>& verdicts) {
+        for (const CommittedUse& committed : verdicts)
+            prefetch_object(*listed_[committed.position]);
         std::vector<Digest> digests;
         digests.reserve(verdicts.size());
         for (const CommittedUse& committed : verdicts)
-            prefetch_object(*listed_[committed.position]);
-        for (const CommittedUse& committed : verdicts)
             digests.push_back(listed_[committed.position]->open->progress.due->digest);
         service_.data().expect_checks(digests);
+        std::vector<std::size_t> positions;
+        positions.reserve(verdicts.size());
         for (CommittedUse& committed : verdicts) {
-            BatchedCheck*& listed = listed_[committed.position];
-            OpenRequest& open = *listed->open;
-            listed->response.body.reserve(usual_answer_bytes);
-            if (service_.data().answer_committed(DataRoute::verify, {}, open.exchange,
-                                                 open.progress, std::move(committed)) ||
-                is_abandoned_) {
-                service_.finish(open);
-                note_end(*std::exchange(listed, nullptr), nullptr);
-            } else {
-                answer_alone(*std::exchange(listed, nullptr));
-            }
+            const std::size_t position = committed.position;
+            OpenRequest& open = *listed_[position]->open;
+            open.exchange.response.body.reserve(usual_answer_bytes);
+            const bool is_answered = service_.data().answer_committed(
+                DataRoute::verify, {}, open.exchange, open.progress, std::move(committed));
+            if (is_answered || is_abandoned_)
+                positions.push_back(position);
+            else
+                answer_alone(*std::exchange(listed_[position], nullptr));
         }
+        // After an exception, `start` ends the checks that are still listed.
+        std::vector<BatchedCheck*> answered;
+        answered.reserve(positions.size());
+        for (const std::size_t position : positions)
+            answered.push_back(std::exchange(listed_[position], nullptr));
+        return answered;
+    }
+
+    asio::awaitable<void> finish_when_shown(std::vector<BatchedCheck*> checks) {
+        std::uint64_t seq = 0;
+        for (const BatchedCheck* check : checks) seq = std::max(seq, check->open->exchange.seq);
+        if (!is_abandoned_) co_await service_.wait_until_shown(seq);
+        for (BatchedCheck* check : checks) service_.finish(*check->open);
     }
 
     void note_end(BatchedCheck& check, const std::exception_ptr& failure) {
