@@ -139,7 +139,7 @@ void PendingView::apply_workspace(const Event& event, const std::string& slug) {
 void PendingView::apply_plan_event(const Event& event, const PlanSet& set) {
     const Envelope& envelope = event.envelope;
     apply_workspace(event, envelope.workspace);
-    for (KeyState& state : states()) with_plan(state);
+    for (const auto& [id, state] : keys_) with_plan(*state);
     if (!set.recounts()) return;
     each_key(envelope.workspace, [&](const KeyState& state) {
         if (!is_recounted(state, set)) return;
@@ -365,9 +365,9 @@ PlanUsers PendingView::plan_users(std::string_view workspace, std::string_view s
             users.count(state, sign);
     };
     for (const KeyId& id : created_) key(id);  // brings them into `keys_`
-    for (const KeyState& state : states()) {
-        if (const KeyEntry* committed = tables_.find_key(state.id)) add(committed->state(), -1);
-        add(state, 1);
+    for (const auto& [id, state] : keys_) {
+        if (const KeyEntry* committed = tables_.find_key(id)) add(committed->state(), -1);
+        add(*state, 1);
     }
     return users;
 }
@@ -377,8 +377,11 @@ void PendingView::each_person(const std::string& metadata,
     // These calls bring the candidates into `keys_`, which has all that the batch has changed.
     for (const KeyId& id : tables_.identities().people_with(metadata)) key(id);
     for (const KeyId& id : created_) key(id);
-    for (const KeyState& state : states())
+    // By position, since `visit` may ask for more keys.
+    for (std::size_t i = 0; i < keys_.size(); ++i) {
+        const KeyState& state = states_[i];
         if (state.origin == Origin::person && state.settings.metadata == metadata) visit(state);
+    }
 }
 
 // A key that the batch itself creates has no window yet: nobody can have used it.

@@ -19,7 +19,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -121,7 +120,6 @@ private:
 
     // Adds the key to `keys_`. The caller must overwrite the state that it returns.
     KeyState& add_state(const KeyId& id) const;
-    auto states() const { return states_ | std::views::take(keys_.size()); }
     KeyUse& counting(const KeyId& id);
     // As the batch has left it; else read into `room`.
     const KeyState& latest(const KeyEntry& committed, KeyState& room) const;

@@ -23,7 +23,7 @@ func guard(redis rueidis.Client, script string, arguments []string, next http.Ha
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		digest := sha256.Sum256([]byte(r.Header.Get("X-Api-Key")))
 		check := redis.B().Evalsha().Sha1(script).Numkeys(1).
-			Key("key:"+hex.EncodeToString(digest[:])).Arg(arguments...).Build()
+			Key("key:" + hex.EncodeToString(digest[:])).Arg(arguments...).Build()
 		verdict, err := redis.Do(r.Context(), check).ToArray()
 		if err != nil {
 			w.WriteHeader(http.StatusInternalServerError)
