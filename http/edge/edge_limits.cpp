@@ -1,6 +1,6 @@
 #include "http/edge/edge_limits.hpp"
 
-#include "http/forward/leader.hpp"
+#include "http/wire/leader_deadline.hpp"
 #include "ledger/base/log_value.hpp"
 #include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/run_on.hpp"

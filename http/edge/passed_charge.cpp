@@ -1,9 +1,9 @@
 #include "http/edge/passed_charge.hpp"
 
 #include "http/client/server_url.hpp"
-#include "http/forward/leader.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/verify/credential.hpp"
+#include "http/wire/leader_deadline.hpp"
 #include "ledger/values/secret.hpp"
 #include "replication/async/run_on.hpp"
 

@@ -2,6 +2,7 @@
 // What a node that does not lead has the one do that does.
 
 #include "http/responses/exchange.hpp"
+#include "http/wire/leader_deadline.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/command.hpp"
 #include "replication/sequencer/sequencer.hpp"
@@ -11,10 +12,6 @@
 #include <optional>
 
 namespace keyledger { inline namespace http {
-
-// For the leader's answer: longer than an election, and than a revocation waits for nodes that are
-// cut off.
-inline constexpr Duration leader_deadline = std::chrono::seconds(10);
 
 // Hands on the whole request. Nothing: the response is the leader's, all headers of every answer
 // among them, and the exchange's seq is its seq. Else why there is none, and the response is as it

@@ -1,8 +1,8 @@
 #include "http/api/edges/lease_handler.hpp"
 
 #include "http/api/edges/edge_access.hpp"
-#include "http/forward/leader.hpp"
 #include "http/verify/receipt_keys.hpp"
+#include "http/wire/leader_deadline.hpp"
 #include "ledger/values/edge_version.hpp"
 #include "replication/cluster/cluster.hpp"
 #include "replication/edges/lease_messages.hpp"
