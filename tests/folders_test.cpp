@@ -75,7 +75,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"http/import", {"client", "json", "responses", "text", "calls", "api/keys"}},
     {"http/jobs",
      {"wire", "client", "json", "requests", "server", "door", "calls", "reports", "import"}},
-    {"http/edge", {"hashes", "client", "json", "requests", "verify", "api/edges"}},
+    {"http/edge", {"wire", "hashes", "client", "json", "requests", "verify", "api/edges"}},
 
     // Only the subjects of the API that use more than `shared_by_subjects`.
     {"http/api/keys", {"api/usage"}},
