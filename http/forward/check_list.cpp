@@ -9,7 +9,11 @@ void PendingCharge::Withdraw::operator()(std::function<void()>* withdraw) const 
 
 void CheckList::refuse(Unavailable why) {
     const std::scoped_lock lock(mutex_);
-    for (std::size_t i = 0; i < uses.size(); ++i) arrived_.emplace_back(why).position = i;
+    for (std::size_t i = 0; i < uses.size(); ++i) {
+        CommittedUse& refused = arrived_.emplace_back();
+        refused.verdict = why;
+        refused.position = i;
+    }
 }
 
 boost::asio::awaitable<std::vector<CommittedUse>> CheckList::take() {
