@@ -42,11 +42,16 @@ class UnusedKeys(WebhookCase, EdgeCase, MovedClockCase):
         self.clock.move(hours * HOUR)
         return eventually(lambda: self.steps(key)[count:], 20, "the key's next step")[0]
 
-    def warn_twice(self, key: Key) -> None:
+    def warn_twice(self, key: Key, other: Key | None = None) -> None:
         for hours, lead, is_final in ((25, DAY, False), (13, DAY / 2, True)):
             event = self.next_step(key, hours)
             left = seconds_of(event["data"]["suspendsAt"]) - seconds_of(event["time"])
             self.assertEqual((round(left), event["data"]["final"]), (lead, is_final))
+            # A warning that came after the next move would put the other key's last one off.
+            if other:
+                eventually(
+                    lambda: len(self.steps(other)) == len(self.steps(key)), 20, "its warning"
+                )
 
     def test_the_setting_is_applied_removed_and_bounded(self) -> None:
         file = self.server.directory / "wanted.yaml"
@@ -147,8 +152,7 @@ class UnusedKeys(WebhookCase, EdgeCase, MovedClockCase):
 
     def test_the_gap_of_an_edge_spares_only_its_own_workspaces(self) -> None:
         spared, idle = self.key(self.home), self.key(self.workspace(suspendUnusedAfter="2d"))
-        self.warn_twice(idle)
-        eventually(lambda: self.steps(spared)[1:], 20, "the other key's last warning")
+        self.warn_twice(idle, spared)
         edge = self.edge(self.group(self.home))
         edge.crash()
         edge.stop()
