@@ -20,7 +20,9 @@ class Bucket(ForgedCase):
         self.assertIn(f"--backup {good['name']}", refused)
         backups.restore(self.place("restored"), "--backup", good["name"])
 
-        self.assertIn("is unverified", backups.take(self.server, "--no-verify", "--keep", "1ms"))
+        said = backups.take(self.server, "--no-verify", "--keep", "1ms")
+        self.assertIn("is unverified", said)
+        self.assertIn(f"deleted the last verified backup, {good['name']}", said)
         self.assertEqual([name for name in backups.bucket.objects() if bad["name"] in name], [])
         (skipped,) = backups.listed()
         self.assertEqual((skipped["verified"], skipped["unrestorable"]), (False, False))
@@ -29,3 +31,4 @@ class Bucket(ForgedCase):
         manifest = f"backups/{skipped['name']}/manifest"
         backups.bucket.put(manifest, backups.bucket.get(manifest))
         self.assertIsNone(backups.listed()[0]["verified"])
+        self.assertNotIn("last verified", backups.take(self.server, "--no-verify", "--keep", "1ms"))

@@ -313,12 +313,24 @@ Result<void, Failure> BucketWriter::delete_before(Timestamp limit) {
     if (!names.contains(newest_.name))
         return Failure{"the store has lost its manifest", ExitCode::integrity};
     std::size_t backups = 0, objects = 0;
+    const auto is_verified = [this](const BackupName& name) {
+        return catalog_.was_verified(name).value_or(false);
+    };
+    std::optional<BackupName> lost;  // the newest verified one that is deleted
     for (; names.begin()->time < limit; ++backups) {
         const BackupName oldest = *names.begin();
+        // A manifest that can't be read costs only the warning.
+        if (!is_verified(newest_.name) && !read_.contains(oldest)) (void)catalog_.read(oldest);
+        if (is_verified(oldest)) lost = oldest;
         TRY(catalog_.remove(oldest));
         read_.erase(oldest);
     }
-    TRY(read_manifests(all_backups));
+    auto read = read_manifests(all_backups);
+    // It can't be spared, because --keep also bounds how long erased data survives.
+    if (lost && std::ranges::none_of(names, is_verified))
+        warn("--keep has deleted the last verified backup, " + to_text(*lost) +
+             "; test a newer one with `keyledger restore --trial`");
+    if (!read) return read;
     if (damage_) return *damage_;
     std::erase_if(known_,
                   [&](const auto& known) { return known.second.last_use < *names.begin(); });
