@@ -121,7 +121,7 @@ Result<Decision> decide_command(const Circumstances& given) {
     return decision;
 }
 
-// These events only keep people out, so they need no authority of their own.
+// These events follow from those that the caller may cause, so they need no authority of their own.
 void add_admission_events(const Circumstances& given, std::vector<Draft>& events) {
     end_invitations(given, events);
     if (const auto* erase = std::get_if<EraseValues>(&given.submission.command))
@@ -146,6 +146,7 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
     TRY(authorize_command(given));
     Decision decision = TRY(decide_command(given));
     TRY(authorize_events(given, decision));
+    add_admission_events(given, decision.events);
     // After all other refusals, so that only who may make the change learns what it would do.
     decision.warnings = warnings_of_events(given, decision.events);
     if (submission.refuses_warnings && !decision.warnings.empty()) {
@@ -159,7 +160,6 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
         decision.events.clear();
         return decision;
     }
-    add_admission_events(given, decision.events);
     decision.notice = break_glass_notice(given, decision);
     append_recounts(given, decision.events);
     return decision;

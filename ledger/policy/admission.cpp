@@ -2,6 +2,7 @@
 
 #include "ledger/policy/erased_blocks.hpp"
 #include "ledger/policy/lineage.hpp"
+#include "ledger/rules/admin_grants.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/scope.hpp"
 
@@ -178,9 +179,29 @@ Result<void> require_right_to_readmit(const Circumstances& given, const KeyState
     return require_independent_caller(given, blocked);
 }
 
+std::vector<RoleRule> outranked_rules(const Circumstances& given, const KeyState& key) {
+    if (!is_unclaimed_invitation(key) || has_ended(key, given.now)) return {};
+    const std::optional<SsoSettings>& sso = given.state.identity().document.sso;
+    if (!sso) return {};
+    const Author inviter = inviter_of(given.state, key);
+    std::vector<RoleRule> rules;
+    for (const std::size_t i : reachable_rules(*sso)) {
+        const RoleRule& rule = sso->roles[i];
+        if (gives_more(&rule, key) && !first_lacking(inviter.scopes, rule.scopes))
+            rules.push_back(rule);
+    }
+    return rules;
+}
+
 Result<void> require_right_to_revoke(const Circumstances& given, const KeyState& key) {
-    if (!is_unclaimed_invitation(key) || !key.is_suspended_deliberately()) return {};
-    return require_right_to_readmit(given, key);
+    if (!is_unclaimed_invitation(key)) return {};
+    if (key.is_suspended_deliberately()) TRY(require_right_to_readmit(given, key));
+    // A leaver's access must end, whoever asks.
+    if (std::holds_alternative<Offboard>(given.submission.command)) return {};
+    for (const RoleRule& rule : outranked_rules(given, key))
+        if (const std::string* scope = first_lacking(given.authority->scopes, rule.scopes))
+            return Rejection{Refusal::would_widen, "", {to_text(key.id), *scope}};
+    return {};
 }
 
 Result<void> require_right_to_erase(const Circumstances& given, const KeyState& person) {

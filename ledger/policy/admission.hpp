@@ -25,7 +25,13 @@ Result<void> require_independent_caller(const Circumstances& given, const KeySta
 Result<void> require_right_to_readmit(const Circumstances& given, const KeyState& blocked,
                                       const std::string& field = {});
 
-// Revoking a suspended invitation lifts its block, so it needs the same authority as resuming it.
+// The rules that give more than this invitation, and would decide without it. The ledger doesn't
+// know which of them the person matches. Empty for any other key, and once the invitation has
+// ended.
+std::vector<RoleRule> outranked_rules(const Circumstances& given, const KeyState& key);
+
+// Revoking an invitation needs the scopes of the rules that it outranks. If it is suspended, that
+// also lifts a block, which needs the same authority as resuming it.
 Result<void> require_right_to_revoke(const Circumstances& given, const KeyState& key);
 
 // Erasing a block record lifts its block too.

@@ -1,5 +1,5 @@
 #pragma once
-// A consequence of a valid change that moves money, and that its author may not expect.
+// A consequence of a valid change that moves money or access, and that its author may not expect.
 
 #include <cstdint>
 #include <string>
@@ -16,6 +16,7 @@ enum class WarningKind : std::uint8_t {
     meter_removed,        // the meter
     quota_ignored,        // the free environment
     overage_unreachable,  // the quota with overage, and the one that denies first
+    rule_takes_over,      // the invitation, and a rule that it has outranked
 };
 
 struct ChangeWarning {

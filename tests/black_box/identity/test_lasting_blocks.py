@@ -71,9 +71,44 @@ class Invitations(MovedClockCase, BlockCase):
 
     def test_withdrawing_an_open_invitation_leaves_neither_a_block_nor_a_hash(self) -> None:
         key = self.expect(self.invite(), 201)["id"]
-        self.expect(self.support().post(f"/v1/keys/{key}:revoke", {}))
+        answer = self.root.post(f"/v1/keys/{key}:revoke", {})
+        self.assertRegex(answer.header("X-Keyledger-Warning"), f"^rule_takes_over: .*{key}")
         self.assertNotIn("keptBlocks", self.erase())
         self.assertEqual(self.expect(self.try_sign_in(), 201)["scopes"], ["*"])
+
+    def test_support_cannot_revoke_an_invitation_that_holds_a_stronger_rule_back(self) -> None:
+        support, key = self.support(), self.expect(self.invite(), 201)["id"]
+        for is_suspended in (False, True):
+            for path, body in (
+                (f"/v1/keys/{key}:revoke", {"force": True}),
+                (f"{ADMIN_KEYS}:revoke", {"owner": self.email}),
+            ):
+                answer = support.post(path, body)
+                self.refused(answer, 403, "would_widen")
+                self.assertIn("Suspend the invitation", answer.json["detail"], is_suspended)
+            self.expect(support.post(f"/v1/keys/{key}:suspend", {}))
+        self.assert_blocked()
+        self.expect(support.post(f"/v1/keys/{key}:resume", {}))
+        self.assertNotIn("*", self.expect(self.try_sign_in(), 201)["scopes"])
+
+    def test_an_offboarding_and_an_erasure_still_end_such_an_invitation(self) -> None:
+        support, key = self.support("cluster:write"), self.expect(self.invite(), 201)["id"]
+        self.expect(support.post(f"/v1/keys/{key}:offboard", {"customerKeys": "keep"}))
+        self.expect(self.invite(), 201)
+        self.assertNotIn("keptBlocks", self.erase(support, owner=self.email, keys="revoke"))
+        self.expect(self.try_sign_in(), 201)
+
+    def test_ending_an_inviter_warns_of_the_rule_that_takes_over(self) -> None:
+        inviter = self.admin(["*"])
+        key = self.expect(self.invite(self.server.client(inviter.token)), 201)["id"]
+        answer = self.root.post(f"/v1/keys/{inviter.id}:suspend", {})
+        self.assertRegex(answer.header("X-Keyledger-Warning"), f"^rule_takes_over: .*{key}")
+
+    def test_an_invitation_that_holds_no_rule_back_is_revoked_without_a_warning(self) -> None:
+        key = self.expect(self.invite(role="administrator"), 201)["id"]
+        answer = self.root.post(f"/v1/keys/{key}:revoke", {})
+        self.expect(answer)
+        self.assertIsNone(answer.header("X-Keyledger-Warning"))
 
     def test_a_suspended_invitation_adds_root_to_supports_revocation(self) -> None:
         support, (_, person) = self.support(), self.sign_in(groups=["support"])
@@ -84,7 +119,8 @@ class Invitations(MovedClockCase, BlockCase):
         self.assert_blocked(groups=["support"])
 
     def test_support_revokes_what_it_suspended_itself(self) -> None:
-        support, key = self.support(), self.expect(self.invite(), 201)["id"]
+        support = self.support()
+        key = self.expect(self.invite(support), 201)["id"]
         for action in ("suspend", "revoke"):
             self.expect(support.post(f"/v1/keys/{key}:{action}", {}))
 
