@@ -7143,9 +7143,9 @@ paths:
         suspended or revoked. Client addresses are ignored. A page can have fewer items than `limit`, or none,
         and still have a `nextCursor`.
 
-        With `since` or `until`, it returns the keys that could use the scope at any time in that range. Each
-        continuous period is one item, with `from` and `to`. All periods of a key and scope are on the same
-        page, which can then exceed `limit`.
+        With `since` or `until`, it returns the keys that could use the scope at any time in that range. An item has
+        `from` and `to`, and ends where the key's name, owner, resource, or held or usable scopes change. All
+        items of a key and scope are on the same page, which can then exceed `limit`.
 
         For `system`, it lists who could call the admin API, or sign in to do so. People come last, each with
         all their items on one page. The first page also has `otherWays`, unless the caller is bound.
@@ -10006,8 +10006,8 @@ components:
     RefuseWarnings:
       type: [boolean, 'null']
       description: |
-        If the change would get a warning about its effect on bills, don't make it, and respond 409 with the rule
-        `has_warnings`. Default: false.
+        If the change would get a warning about its effect on bills or access, don't make it, and respond 409 with
+        the rule `has_warnings`. Default: false.
     Remarks:
       type: object
       properties:
@@ -13105,7 +13105,9 @@ components:
           items:
             $ref: '#/components/schemas/Scope'
         sinceSeq:
-          description: The event that gave the key access.
+          description: |
+            The event since which the key has had this `scope`, with this `limitedTo` and resource. For a
+            customer's `nextPlan`, it is the event that scheduled the plan.
           $ref: '#/components/schemas/Seq'
         since:
           description: Time of that event.
@@ -13128,6 +13130,17 @@ components:
             end of the range, this is the end of the range, and the key may still work. It equals `from` in the items
             that `includeInstants` adds.
           $ref: '#/components/schemas/Time'
+        resource:
+          type: string
+          description: The resource that the key was bound to, as `kind/id`. Omitted if it had none, and in `system`.
+        changedSeq:
+          description: |
+            With `since` or `until`: the last event that changed the key's name, owner or other scopes before `from`.
+            Omitted if that is `sinceSeq` or earlier.
+          $ref: '#/components/schemas/Seq'
+        changedBy:
+          description: The admin key, person or workload that caused `changedSeq`.
+          $ref: '#/components/schemas/KeyId'
         kind:
           type: string
           description: |
@@ -13195,6 +13208,12 @@ components:
           $ref: '#/components/schemas/Time'
           description: |
             With `since` or `until`: the end of the access, which is exclusive.
+        changedSeq:
+          $ref: '#/components/schemas/Seq'
+          description: The last event that changed its place, name or other scopes. Omitted if that is `sinceSeq`.
+        changedBy:
+          $ref: '#/components/schemas/KeyId'
+          description: The admin key, person or workload that caused `changedSeq`.
         boundTo:
           description: The only workspaces in which it could act. Omitted if it could act in all.
           type: array
@@ -18045,7 +18064,7 @@ components:
                  too_many_edges, edge_not_found, edge_not_silent, edge_too_old, edge_run_ended, edge_refused,
                  is_identity, person_exists, not_a_workload, not_an_admin_key, unknown_issuer, audience_reserved,
                  no_role, groups_overage, person_blocked, workload_blocked, claim_mismatch, too_many_exchanges,
-                 blocked_by_stronger, caller_descends, ends_caller, not_an_administrator,
+                 blocked_by_stronger, would_widen, caller_descends, ends_caller, not_an_administrator,
                  webhook_name_taken, plan_not_found, plan_exists, plan_in_use, too_many_plans, unknown_plan,
                  unknown_meter, meter_in_use, name_reserved, too_many_limits, wrong_limit_kind, limit_incomplete,
                  limit_never_applies, overage_misplaced, cap_too_high, plan_for_customers, plan_has_keys, plan_escaped,
@@ -18068,7 +18087,7 @@ components:
                 type: string
                 description: |
                   One of `limit_raised`, `exception_kept`, `limit_removed`, `period_differs`, `meter_removed`,
-                  `quota_ignored` and `overage_unreachable`. Later versions may add more.
+                  `quota_ignored`, `overage_unreachable` and `rule_takes_over`. Later versions may add more.
               arguments:
                 type: array
                 description: The names and numbers that `detail` mentions, in that order.

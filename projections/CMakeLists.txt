@@ -4,8 +4,8 @@ add_compile_options(${unfuzzed} ${KEYLEDGER_CORE_OPTIONS})
 
 add_library(projections STATIC
     history/access.cpp
-    history/account_standings.cpp
-    history/admin_access.cpp
+    history/access_runs.cpp
+    history/standings.cpp
     history/admin_explanation.cpp
     history/admin_history.cpp
     history/command_bounds.cpp

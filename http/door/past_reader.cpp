@@ -2,8 +2,8 @@
 
 #include "http/verify/customer_document.hpp"
 #include "ledger/rules/billing_period.hpp"
-#include "projections/history/account_standings.hpp"
 #include "projections/history/running_period.hpp"
+#include "projections/history/standings.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
@@ -24,8 +24,11 @@ std::optional<PastKey> PastReader::key_alone(const KeyId& key, std::uint64_t seq
 
 std::optional<PastKey> PastReader::with_account(std::optional<PastKey> key,
                                                 std::uint64_t seq) const {
-    if (!key) return key;
-    key->account_standing = AccountStandings(history_, tables_).after(key->state, seq);
+    if (!key || !key->state.settings.account) return key;
+    const auto event =
+        seq < tables_.applied() ? read_impersonal_event(history_.log(), seq) : std::nullopt;
+    const Timestamp at = event ? event->envelope.time : now();
+    key->account_standing = Standings(history_, tables_).imposed_on(key->state, seq, at);
     return key;
 }
 

@@ -182,6 +182,8 @@ std::optional<JsonValue> privileged_item(const JsonValue& access, const std::str
         why = "wildcard";
     } else if (workspace == system_workspace) {
         why = "administers";
+    } else if (access.find("heldScope")) {
+        why = why_limited;
     } else {
         return {};
     }

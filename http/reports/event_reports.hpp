@@ -58,6 +58,7 @@ private:
 std::optional<JsonValue> access_log_item(const JsonValue& event, std::string_view workspace);
 
 inline constexpr const char* why_pending = "not valid yet";
+inline constexpr const char* why_limited = "limited wildcard";
 
 // An item of GET /v1/access, if it is privileged: `why` is `asked` where scopes were asked for, and
 // else `wildcard`, `empty list` (which grants all in its workspace) or `administers` (any scope of

@@ -70,12 +70,20 @@ InventoryView::InventoryView(const JsonValue& key, Timestamp at)
     members_.reserve(names.size());
     const JsonValue* const in_force = key.find("limits");
     for (const std::string_view name : names) {
-        const JsonValue* value = in_force ? in_force->find(name) : nullptr;
+        // There, `scopes` are the most that the plan allows, which the key may not have.
+        const JsonValue* value = in_force && name != "scopes" ? in_force->find(name) : nullptr;
         if (!value) value = name == "secrets" ? &secrets_ : key.find(name);
         if (name == "status" && imposed) value = imposed;
         // An empty list could be taken for full access.
         if (name == "scopes" && !items_at(key, "limitedTo").empty()) value = key.find("limitedTo");
         members_.push_back({name, value ? value : &null_});
+    }
+    if (const JsonValue* const usable = key.find("limitedTo")) {
+        // An empty list is only limited where it grants everything.
+        static const JsonValue everything = json_array(std::vector<std::string>{"*"});
+        const bool is_empty = items_at(key, "scopes").empty();
+        members_.push_back({"heldScopes", is_empty ? &everything : key.find("scopes")});
+        members_.push_back({"usableScopes", usable});
     }
 }
 

@@ -159,7 +159,7 @@ Called<std::vector<std::string>> report_workspaces(ReportRun& run) {
 using AccessRow = std::optional<JsonValue> (*)(const JsonValue& access,
                                                const std::string& workspace, bool was_asked_for);
 
-// A wildcard that `resourceScopes` limit gets a row for each part that is left of it.
+// A wildcard that a plan or `resourceScopes` limit gets a row for each part that is left of it.
 bool add_access_rows(ReportWriter& writer, const JsonValue& access, const std::string& slug,
                      const std::string* asked, AccessRow row) {
     const auto add = [&](const JsonValue& one) {
@@ -168,11 +168,15 @@ bool add_access_rows(ReportWriter& writer, const JsonValue& access, const std::s
         for (const std::string_view name : {"name", "kind", "holder", "boundTo", "unknown"})
             if (one.find("kind") && one.find(name) && !item->find(name))
                 copy_members(*item, one, {name});
+        for (const std::string_view name : {"heldScope", "resource", "changedSeq", "changedBy"})
+            if (one.find(name)) copy_members(*item, one, {name});
         return writer.add(*item);
     };
     const std::vector<JsonValue>& parts = items_at(access, "limitedTo");
     if (parts.empty()) return add(access);
     JsonValue narrowed = access;
+    const std::string held = text_at(access, "scope");
+    add_member(narrowed, "heldScope", json_text(held.empty() ? "*" : held));
     return std::ranges::all_of(parts, [&](const JsonValue& part) {
         if (asked && !covers(part.text, *asked)) return true;
         std::erase_if(narrowed.items, [](const JsonValue& one) { return one.name == "scope"; });

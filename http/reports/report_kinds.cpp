@@ -26,6 +26,8 @@ constexpr Column inventory_columns[] = {
     {"SCOPES", "scopes"},
     {"NAME", "name"},
     optional_column("UNKNOWN", "unknown"),
+    optional_column("HELD SCOPES", "heldScopes"),
+    optional_column("USABLE SCOPES", "usableScopes"),
 };
 constexpr Column dormant_columns[] = {
     {"KEY", "id"},
@@ -94,13 +96,29 @@ constexpr Column privileged_columns[] = {
     {"HOLDER", "holder.name"},
     {"BOUND TO", "boundTo"},
     {"UNKNOWN", "unknown"},
+    optional_column("HELD SCOPE", "heldScope"),
+    optional_column("RESOURCE", "resource"),
 };
 constexpr Column access_period_columns[] = {
-    {"KEY", "keyId"},          {"WORKSPACE", "workspace"}, {"OWNER", "owner"},
-    {"SCOPE", "scope"},        {"FROM", "from"},           {"TO", "to"},
-    {"GRANTED", "since"},      {"BY", "actor.id"},         {"WHO", "actor.identity.name"},
-    {"REASON", "reason"},      {"NAME", "name"},           {"KIND", "kind"},
-    {"HOLDER", "holder.name"}, {"BOUND TO", "boundTo"},    {"UNKNOWN", "unknown"},
+    {"KEY", "keyId"},
+    {"WORKSPACE", "workspace"},
+    {"OWNER", "owner"},
+    {"SCOPE", "scope"},
+    {"FROM", "from"},
+    {"TO", "to"},
+    {"GRANTED", "since"},
+    {"BY", "actor.id"},
+    {"WHO", "actor.identity.name"},
+    {"REASON", "reason"},
+    {"NAME", "name"},
+    {"KIND", "kind"},
+    {"HOLDER", "holder.name"},
+    {"BOUND TO", "boundTo"},
+    {"UNKNOWN", "unknown"},
+    optional_column("HELD SCOPE", "heldScope"),
+    optional_column("RESOURCE", "resource"),
+    optional_column("CHANGED SEQ", "changedSeq"),
+    optional_column("CHANGED BY", "changedBy"),
 };
 constexpr Column revocations_columns[] = {
     {"SEQ", "seq"},

@@ -276,7 +276,8 @@ Called<ReportSource> open_report_source(ApiCalls& api, const ReportOptions& opti
 }
 
 std::string report_program() {
-    return std::string("keyledger ") + program_version() + " (reports 2)";
+    return std::string("keyledger ") + program_version() + " (reports " +
+           std::to_string(reports_form) + ")";
 }
 
 JsonValue report_head(const ReportSource& source, const ReportKind& kind) {

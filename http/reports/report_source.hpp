@@ -44,8 +44,10 @@ struct ReportSource {
 Called<ReportSource> open_report_source(ApiCalls& api, const ReportOptions& options,
                                         const ReportCaller& caller);
 
-// A head's `program`. The number counts the forms of reports, which can differ within one version:
-// from 2 on, titles name unknown periods.
+// Counts the forms of reports, which can differ within one version. From 2 on, titles name unknown
+// periods. From 3 on, rows have the scopes that are held beside those that are usable.
+inline constexpr std::uint32_t reports_form = 3;
+// A head's `program`, which ends with that number.
 std::string report_program();
 
 // What a report begins with.

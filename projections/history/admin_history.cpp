@@ -42,7 +42,15 @@ void add_seqs_of(AdminHistory::Seqs& seqs, const std::map<std::uint64_t, Value>&
 
 }  // namespace
 
+void replay_event(KeyState& key, const PastEvent& past) {
+    if (const auto* created = std::get_if<KeyCreated>(&past.event.body))
+        key = born(past.event.envelope, *created, past.leaf);
+    else
+        evolve(key, past.event, past.leaf);
+}
+
 std::optional<PastEvent> AdminHistory::read(std::uint64_t seq) {
+    ++events_read_;
     std::optional<PastEvent> past = history_.event(seq);
     has_failed_ = has_failed_ || !past;
     return past;
@@ -123,10 +131,7 @@ const AdminHistory::Life& AdminHistory::life_of(const KeyId& id) {
         const std::optional<PastEvent> past = read(seq);
         if (!past) break;
         const Envelope& said = envelopes_.emplace(seq, past->event.envelope).first->second;
-        if (const auto* created = std::get_if<KeyCreated>(&past->event.body))
-            key = born(said, *created, past->leaf);
-        else
-            evolve(key, past->event, past->leaf);
+        replay_event(key, *past);
         if (key.origin == Origin::person) {
             if (said.actor.identity && said.actor.identity->id == id) life.sign_ins.insert(seq);
             key.settings.metadata = metadata_of(key, life.sign_ins);

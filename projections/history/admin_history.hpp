@@ -4,7 +4,6 @@
 
 #include "ledger/rules/admin_grants.hpp"
 #include "ledger/rules/edges.hpp"
-#include "projections/history/command_bounds.hpp"
 #include "projections/history/history.hpp"
 #include "projections/tables/tables.hpp"
 
@@ -16,6 +15,9 @@
 #include <vector>
 
 namespace keyledger { inline namespace projections {
+
+// Applies the key's next event, which may be its creation.
+void replay_event(KeyState& key, const PastEvent& past);
 
 // Serves one request, on one thread at a time. Its arguments outlive it.
 class AdminHistory {
@@ -44,11 +46,11 @@ public:
     // The same for sign-on rules and edge groups.
     Seqs document_changes(std::uint64_t seq);
 
-    CommandBounds& commands() { return commands_; }
+    std::optional<PastEvent> read(std::uint64_t seq);
     const Envelope& envelope(std::uint64_t seq);
     // An event could not be read, so no answer can be trusted.
     bool has_failed() const { return has_failed_; }
-    std::size_t events_read() const { return envelopes_.size() + commands_.events_read(); }
+    std::size_t events_read() const { return events_read_; }
 
 private:
     struct Life {
@@ -59,17 +61,16 @@ private:
     const Life& life_of(const KeyId& id);
     std::string metadata_of(const KeyState& person, const Seqs& sign_ins);
     void add_sessions(const KeyState& person, Seqs& sign_ins) const;
-    std::optional<PastEvent> read(std::uint64_t seq);
     void read_until(std::uint64_t seq);
 
     const History& history_;
     const Tables& tables_;
-    CommandBounds commands_{history_};
     std::map<std::uint64_t, IdentityState> identities_{{0, IdentityState{}}};
     std::map<std::uint64_t, Edges> edges_{{0, Edges{}}};
     std::uint64_t next_seq_ = 0;  // these two are complete before this event
     std::map<KeyId, Life> lives_;
     std::map<std::uint64_t, Envelope> envelopes_;
+    std::size_t events_read_ = 0;
     bool has_failed_ = false;
 };
 

@@ -3,7 +3,6 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/policy/token_bounds.hpp"
 #include "ledger/rules/account_standing.hpp"
-#include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/overloaded.hpp"
@@ -438,7 +437,7 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
                                    std::optional<std::uint32_t> secret_version,
                                    const PastKey* account, const DerivedClaims* derived,
                                    std::span<const ExplainedRule> of_admin,
-                                   const ExplainedDemand& demand) {
+                                   const ExplainedDemand& demand, std::uint64_t scheduled_seq) {
     const std::vector<Secret>& secrets = key.state.secrets;
     const auto secret = secret_version
                             ? std::ranges::find(secrets, *secret_version, &Secret::version)
@@ -454,18 +453,10 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
         origin_of_scopes(history.scope_rules(slug, as_of), key.state, question, origins.scopes);
     origins.plan_scopes =
         origin_in_plan(history, key.state, &PlanTerms::scopes, origins.of(Setting::plan));
-    std::optional<PastKey> moved;
     if (account) {
         Origins shared = origins_of(history, account->state.id, as_of, 1);
-        // Checks don't wait for the event that starts the next plan.
-        if (is_next_plan_due(account->state, at)) {
-            const auto next = history.plan_at(slug, account->state.settings.next_plan, as_of);
-            if (!next) return {};
-            account = &moved.emplace(*account);
-            anticipate_next_plan(moved->state, moved->use, Plans(std::vector{*next}), at);
-            shared.settings[static_cast<std::size_t>(Setting::plan)] =
-                shared.of(Setting::next_plan);
-        }
+        if (scheduled_seq != 0)
+            shared.settings[static_cast<std::size_t>(Setting::plan)] = scheduled_seq;
         origins.account_plan = shared.of(Setting::plan);
         origins.account_scopes =
             origin_in_plan(history, account->state, &PlanTerms::scopes, origins.account_plan);

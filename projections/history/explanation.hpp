@@ -67,14 +67,16 @@ inline constexpr std::string_view by_derived_token = "derived_token";
 
 // The key as it stood after the event `as_of`, judged at `at`, which may lie after it: nothing is
 // taken to have happened in between. By that version of its secret, or the newest. Nothing if the
-// log can't be read, or the key has no such secret. `account` is the key's at that event.
-// `of_admin` are the results of explain_admin(), which replace those of the same rules.
+// log can't be read, or the key has no such secret. `account` and `scheduled_seq` are as in
+// the key's Standing. `of_admin` are the results of explain_admin(), which replace those of the
+// same rules.
 std::optional<Explanation> explain(const History& history, const PastKey& key, std::uint64_t as_of,
                                    Timestamp at, const Question& question,
                                    std::optional<std::uint32_t> secret_version = {},
                                    const PastKey* account = nullptr,
                                    const DerivedClaims* derived = nullptr,
                                    std::span<const ExplainedRule> of_admin = {},
-                                   const ExplainedDemand& demand = {});
+                                   const ExplainedDemand& demand = {},
+                                   std::uint64_t scheduled_seq = 0);
 
 }}  // namespace keyledger::projections

@@ -12,6 +12,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <tuple>
@@ -39,12 +40,7 @@ std::vector<AccessItem> items_of(const RandomHistory& history, const AccessQuest
                 items.push_back(std::move(item));
             }
         } while (search.is_within_key());
-        for (AccessItem& item : items) {
-            const Envelope envelope = past.event(item.since_seq)->event.envelope;
-            CHECK(item.since == envelope.time);
-            CHECK(item.actor == envelope.actor);
-            all.push_back(std::move(item));
-        }
+        std::ranges::move(items, std::back_inserter(all));
         if (search.at_end()) return all;
         cursor = search.cursor();
     }
@@ -58,6 +54,13 @@ std::vector<Answer> found(const RandomHistory& history, const AccessQuestion& qu
         answers.emplace_back(item.key, item.owner, item.scope, item.since_seq);
     std::ranges::sort(answers);
     return answers;
+}
+
+// sinceSeq, from, to
+using GrantedPeriod = std::tuple<std::uint64_t, Timestamp, Timestamp>;
+
+GrantedPeriod granted_period(const AccessItem& item) {
+    return {item.since_seq, item.period->from, item.period->to};
 }
 
 // key, from, to
@@ -96,11 +99,11 @@ public:
             const Event& event = events_[seq].event;
             const Timestamp time = event.envelope.time;
             // What an event says nothing of goes on as it was.
-            std::map<KeyId, bool> before;
+            std::map<KeyId, std::set<std::string>> before;
             const KeyId* const changed_key = key_of(event.body);
             for (const auto& [id, key] : keys) {
                 if (changed_key && id != *changed_key) continue;
-                before[id] = able(key, meanings, time, true);
+                before[id] = grants(key, meanings, time);
             }
             if (const auto* made = std::get_if<WorkspaceCreated>(&event.body)) {
                 meanings[made->document.slug] = made->document.empty_scopes;
@@ -115,17 +118,15 @@ public:
             }
             for (const auto& [id, key] : keys) {
                 if (changed_key && id != *changed_key) continue;
-                if (!able(key, meanings, time, true)) {
-                    since.erase(id);
-                } else if (!before[id]) {
-                    since[id] = seq;
-                }
+                for (const std::string& one : grants(key, meanings, time))
+                    if (!before[id].contains(one)) since[{id, one}] = seq;
             }
         }
         std::vector<Answer> answers;
         for (const auto& [id, key] : keys) {
             if (key.workspace != slug || !able(key, meanings, at, false)) continue;
-            answers.emplace_back(id, key.settings.owner, most_exact(key), since.at(id));
+            const std::string scope = most_exact(key);
+            answers.emplace_back(id, key.settings.owner, scope, since.at({id, grant(key, scope)}));
         }
         std::ranges::sort(answers);
         return answers;
@@ -159,10 +160,24 @@ public:
 private:
     struct Replayed {
         std::map<KeyId, KeyState> keys;
-        std::map<KeyId, std::uint64_t> since;
+        std::map<std::pair<KeyId, std::string>, std::uint64_t> since;
         std::map<std::string, EmptyScopes> meanings;
         std::uint64_t end = 0;
     };
+
+    static std::string grant(const KeyState& key, const std::string& scope) {
+        return scope + ' ' + resource_text(key.settings.resource);
+    }
+
+    std::set<std::string> grants(const KeyState& key,
+                                 const std::map<std::string, EmptyScopes>& meanings,
+                                 Timestamp at) const {
+        if (!able(key, meanings, at, true)) return {};
+        if (key.scopes.empty()) return {grant(key, "")};
+        std::set<std::string> all;
+        for (const std::string& scope : key.scopes) all.insert(grant(key, scope));
+        return all;
+    }
 
     std::string most_exact(const KeyState& key) const {
         const std::string family = scope_.substr(0, scope_.find(':')) + ":*";
@@ -342,16 +357,16 @@ TEST_CASE("access that is granted and ended while the time stands still is an em
     history.commit({asked(SuspendKey{key_id(1)})});
     history.commit({asked(ResumeKey{key_id(1)})});
     const std::uint64_t resumed = history.tables.applied();
+    using Periods = std::vector<GrantedPeriod>;
     const auto periods_since = [&](Timestamp since) {
         AccessQuestion question{{slug}, "keys:write", {}, history.tables.applied(), time + 1h};
         question.begin = AccessQuestion::Begin{question.as_of, since};
         question.with_instants = true;
-        std::vector<AblePeriod> periods;
+        Periods periods;
         for (const AccessItem& item : items_of(history, question))
-            if (item.key == key_id(1)) periods.push_back(*item.period);
+            if (item.key == key_id(1)) periods.push_back(granted_period(item));
         return periods;
     };
-    using Periods = std::vector<AblePeriod>;
     CHECK(periods_since(time) == Periods{{made, time, time}, {resumed, time, time + 1h}});
     history.commit({asked(RevokeKey{key_id(1)})});
     CHECK(periods_since(time) == Periods{{made, time, time}, {resumed, time, time}});
@@ -374,7 +389,7 @@ TEST_CASE("a key whose notBefore arrives at the time of its revocation has an em
     std::vector<AccessItem> items = items_of(history, question);
     std::erase_if(items, [](const AccessItem& item) { return item.key != key_id(1); });
     REQUIRE(items.size() == 1);
-    CHECK(items[0].period == AblePeriod{made, time, time});
+    CHECK(granted_period(items[0]) == GrantedPeriod{made, time, time});
 }
 
 TEST_CASE("a key that stood still for a while could before and after it") {
@@ -395,11 +410,35 @@ TEST_CASE("a key that stood still for a while could before and after it") {
     question.begin = AccessQuestion::Begin{0, start};
     const std::vector<AccessItem> items = items_of(history, question);
     REQUIRE(items.size() == 2);
-    CHECK(items[0].period == AblePeriod{made, start + 1h, start + 2h});
-    CHECK(items[1].period == AblePeriod{resumed, start + 5h, start + 9h});
+    CHECK(granted_period(items[0]) == GrantedPeriod{made, start + 1h, start + 2h});
+    CHECK(granted_period(items[1]) == GrantedPeriod{resumed, start + 5h, start + 9h});
     CHECK(items[1].scope == "leads:read");
     question.begin = AccessQuestion::Begin{resumed, start + 9h};
     CHECK(items_of(history, question).empty());
+}
+
+TEST_CASE("a new owner starts a row, which keeps the event of its grant") {
+    const std::string slug = GENERATE("w0", "system");
+    RandomHistory history(1);
+    const Timestamp start = history.clock.now();
+    CreateKey create = wildcard_key(history, slug);
+    create.settings.owner = "mallory";
+    history.commit({asked(create)});
+    const std::uint64_t made = history.tables.applied();
+    history.clock.advance(1h);
+    ChangeKey change{.key = key_id(1), .changed = bit_of(Setting::owner)};
+    change.settings.owner = "walter";
+    history.commit({asked(change)});
+    const std::uint64_t handed = history.tables.applied();
+    AccessQuestion question{{slug}, "keys:write", {}, handed, start + 2h};
+    question.begin = AccessQuestion::Begin{made, start};
+    std::vector<AccessItem> items = items_of(history, question);
+    std::erase_if(items, [](const AccessItem& item) { return item.key != key_id(1); });
+    REQUIRE(items.size() == 2);
+    CHECK(granted_period(items[0]) == GrantedPeriod{made, start, start + 1h});
+    CHECK(granted_period(items[1]) == GrantedPeriod{made, start + 1h, start + 2h});
+    CHECK(std::tie(items[0].owner, items[0].changed_seq) == std::tuple("mallory", made));
+    CHECK(std::tie(items[1].owner, items[1].changed_seq) == std::tuple("walter", handed));
 }
 
 TEST_CASE("without a scope each scope that a key holds is an item") {

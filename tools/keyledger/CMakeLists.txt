@@ -265,6 +265,7 @@ add_library(tools_commands STATIC
     leaks/leaked_tokens.cpp
     leaks/masked_tokens.cpp
     offline/folder_proof.cpp
+    offline/merged_rows.cpp
     offline/personal_check.cpp
     offline/report_comparison.cpp
     offline/saved_report.cpp

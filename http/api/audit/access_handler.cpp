@@ -119,8 +119,11 @@ void write_admin_members(JsonWriter& writer, const AccessItem& item) {
     writer.end_object();
 }
 
-void write_item(JsonWriter& writer, AccessItem& item, const Tables& tables) {
-    name_actor(item.actor, tables);
+void write_item(JsonWriter& writer, const AccessItem& item, AccessSearch& search,
+                const Tables& tables) {
+    const Envelope& grant = search.envelope(item.since_seq);
+    Actor actor = grant.actor;
+    name_actor(actor, tables);
     writer.begin_object();
     if (item.other_id.empty()) {
         writer.field("keyId", to_text(item.key));
@@ -132,20 +135,30 @@ void write_item(JsonWriter& writer, AccessItem& item, const Tables& tables) {
     }
     write_text_or_null(writer.key("scope"), item.scope);
     if (!item.limited_to.empty()) write_texts(writer.key("limitedTo"), item.limited_to);
-    writer.field("sinceSeq", item.since_seq).field("since", item.since);
-    write_actor(writer.key("actor"), item.actor);
-    write_text_or_null(writer.key("reason"), item.reason);
-    if (item.is_from_portal) writer.field("inPortal", true);
+    writer.field("sinceSeq", item.since_seq).field("since", grant.time);
+    write_actor(writer.key("actor"), actor);
+    write_text_or_null(writer.key("reason"), grant.reason.value);
+    if (grant.request_id.starts_with(portal_request_prefix)) writer.field("inPortal", true);
     if (item.not_before) writer.field("notBefore", *item.not_before);
     if (item.period) writer.field("from", item.period->from).field("to", item.period->to);
-    if (!item.kind.empty()) write_admin_members(writer, item);
+    if (!item.kind.empty())
+        write_admin_members(writer, item);
+    else if (!item.resource.empty())
+        writer.field("resource", item.resource);
+    if (item.changed_seq > item.since_seq) {
+        const Actor& by = search.envelope(item.changed_seq).actor;
+        writer.field("changedSeq", item.changed_seq);
+        if (by.kind == ActorKind::admin_key)
+            writer.field("changedBy", to_text(by.identity ? by.identity->id : by.id));
+    }
     writer.end_object();
 }
 
-void write_other_ways(JsonWriter& writer, std::vector<AccessItem> ways, const Tables& tables) {
+void write_other_ways(JsonWriter& writer, AccessSearch& search, const Tables& tables) {
+    const std::vector<AccessItem> ways = search.other_ways();
     if (ways.empty()) return;
     writer.key("otherWays").begin_array();
-    for (AccessItem& way : ways) write_item(writer, way, tables);
+    for (const AccessItem& way : ways) write_item(writer, way, search, tables);
     writer.end_array();
 }
 
@@ -217,10 +230,9 @@ asio::awaitable<Handled> list_access(AdminDoor& door, Exchange& exchange, const 
             begin_search(search, door, time, std::move(question), cursor ? cursor->row : "");
         }
         if (search->prepare()) return true;
-        if (std::exchange(owes_ways, false))
-            write_other_ways(list.head(), search->other_ways(), door.tables());
-        for (AccessItem& item : search->step(turn_budget, limit - shown)) {
-            write_item(list.items(), item, door.tables());
+        if (std::exchange(owes_ways, false)) write_other_ways(list.head(), *search, door.tables());
+        for (const AccessItem& item : search->step(turn_budget, limit - shown)) {
+            write_item(list.items(), item, *search, door.tables());
             ++shown;
         }
         if (search->is_within_key()) return true;  // no cursor leads back there

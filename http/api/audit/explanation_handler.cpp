@@ -10,6 +10,7 @@
 #include "projections/export/event_json.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/admin_explanation.hpp"
+#include "projections/history/standings.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -234,15 +235,19 @@ asio::awaitable<Handled> explain_key(AdminDoor& door, Exchange& exchange, const 
             version = source ? source->version : 0;
         }
         const auto& shared = past->state.settings.account;
-        const std::optional<PastKey> account = shared ? read(*shared) : std::nullopt;
+        std::optional<PastKey> account = shared ? read(*shared) : std::nullopt;
         if (shared && !account) return;
-        AdminHistory admins(door.history(), door.tables());
-        const auto of_admin = explain_admin(admins, past->state, as_of->seq, as_of->at, question);
-        if (admins.has_failed()) return;
+        Standings standings(door.history(), door.tables());
+        Standing standing =
+            standings.of(past->state, as_of->seq, as_of->at, account ? &account->use : nullptr);
+        const auto of_admin =
+            explain_admin(standings.admins(), past->state, as_of->seq, as_of->at, question);
+        if (standings.has_failed()) return;
+        if (account) account->state = *std::move(standing.account);
         const auto explanation =
             explain(door.history(), *past, as_of->seq, as_of->at, question, version,
                     account ? &*account : nullptr, derived ? &*derived : nullptr, of_admin,
-                    demand_of(door, cost, meters, moment));
+                    demand_of(door, cost, meters, moment), standing.scheduled_seq);
         if (explanation) document = document_of(door, key, *as_of, moment, *explanation);
     };
     co_await door.history_thread().once(find);

@@ -6,7 +6,7 @@
 #include "http/door/paging.hpp"
 #include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "projections/history/account_standings.hpp"
+#include "projections/history/standings.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
@@ -44,7 +44,7 @@ std::optional<Found> find(const AdminDoor& door, const Caller& caller, const Dig
     found.secrets = door.tables().secret_uses().times(found.key, found.use);
     if (const Secret* const secret = find_secret(found.key, digest)) found.secret = *secret;
     found.account_standing =
-        AccountStandings(door.history(), door.tables()).after(found.key, no_end);
+        Standings(door.history(), door.tables()).imposed_on(found.key, no_end, door.now());
     return found;
 }
 

@@ -8,12 +8,12 @@
 #include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/thread_pace.hpp"
-#include "projections/history/account_standings.hpp"
 #include "projections/history/archived_uses.hpp"
 #include "projections/history/forged_keys.hpp"
 #include "projections/history/limited_checks.hpp"
 #include "projections/history/pinned_uses.hpp"
 #include "projections/history/secret_use_search.hpp"
+#include "projections/history/standings.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/tables/key_search.hpp"
 
@@ -35,7 +35,7 @@ struct Listing {
     const ListRequest& request;
     const KeyFilter& filter;  // the request's
     const WorkspaceEntry& entry;
-    AccountStandings standings;
+    Standings standings;
     HealthReader health;
     KeyQuery query;  // all of the page is read as of its moment; in the past, the uses too
     WorkspaceDocument workspace{};
@@ -68,7 +68,8 @@ void list_key(const AdminDoor& door, const ListedKey& key, std::uint64_t until, 
     const auto& [state, use, place] = key;
     const bool needs_account = listing.filter.is_about_scopes() && state.settings.account;
     if (!needs_account && !is_listed(listing, key)) return;
-    const AccountStanding standing = listing.standings.after(state, listing.query.moment.seq);
+    const AccountStanding standing =
+        listing.standings.imposed_on(state, listing.query.moment.seq, listing.query.moment.at);
     std::optional<KeyState> copy;
     if (standing.scopes) standing.limit_scopes_of(copy.emplace(state));
     const KeyState& limited = copy ? *copy : state;

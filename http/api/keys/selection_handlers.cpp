@@ -4,7 +4,7 @@
 #include "http/api/keys/selection_bodies.hpp"
 #include "http/api/keys/shown_tokens.hpp"
 #include "http/door/paging.hpp"
-#include "projections/history/account_standings.hpp"
+#include "projections/history/standings.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
@@ -34,8 +34,8 @@ void write_pasted_key(JsonWriter& writer, const AdminDoor& door, const Workspace
     const KeyUse use = entry->use();
     writer.field("by", by_id ? "id" : "token").key("key").begin_object();
     write_key_members(writer, key, use, door.now(), tables.secret_uses().times(key, use));
-    write_account_standing(writer, AccountStandings(door.history(), tables).after(key, no_end),
-                           door.now());
+    write_account_standing(
+        writer, Standings(door.history(), tables).imposed_on(key, no_end, door.now()), door.now());
     write_key_health(writer, health, {key, use, place_of_key(*entry)}, KeyReader::administrator);
     writer.end_object();
 }

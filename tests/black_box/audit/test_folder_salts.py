@@ -17,6 +17,9 @@ from audit.test_export_reports import ERROR, ExportCase, edit, strip_salts
 def claim_release(document):
     head = document["report"]
     head |= {"program": "keyledger 0.4.0", "title": head["title"].split(". Unknown: ")[0]}
+    for row in document.get("items", ()):
+        for name in ("changedSeq", "changedBy"):
+            row.pop(name, None)
 
 
 def salts_in(folder):

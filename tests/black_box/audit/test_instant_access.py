@@ -89,8 +89,9 @@ class ClockSetBack(SetBackCase):
         key = self.key(home, scopes=["a:read"])
         self.expect(self.root.put(f"/v1/keys/{key.id}/scopes", {"scopes": ["*"]}))
         self.clock.move(HOUR + 1)
-        (row,) = self.items("access", "--workspace", home, "--scope", "a:read")
-        self.assertEqual(row["scope"], "*")
+        rows = self.items("access", "--workspace", home, "--scope", "a:read")
+        found = [(row["scope"], row["from"] == row["to"]) for row in rows]
+        self.assertEqual(found, [("*", False), ("a:read", True)])
 
     def test_the_command_lists_such_a_key_on_request(self):
         home = self.workspace()
@@ -120,7 +121,8 @@ class ClockSetBack(SetBackCase):
         self.clock.move(HOUR + 1)
         rows = [row for row in self.items("access", "--workspace", home) if row["scope"]]
         found = [(row["scope"], row["from"] == row["to"]) for row in rows]
-        self.assertEqual(found, [("a:read", False), ("b:write", True)])
+        lasting, brief = [("a:read", False)], [("a:read", True), ("b:write", True)]
+        self.assertEqual(found, lasting + brief + lasting)
         self.check(self.save("access"), self.source(), "--strict")
 
     def test_a_later_start_of_the_same_key_does_not_replace_the_row(self):
@@ -142,7 +144,8 @@ class ClockSetBack(SetBackCase):
         path = f"/v1/access?workspace={home}&since={key.document['createdAt']}"
         for more in ("", "&includeInstants=true"):
             rows = self.expect(self.root.get(path + more))["items"]
-            self.assertEqual([row["scope"] for row in rows], ["*"], more)
+            self.assertEqual([row["scope"] for row in rows if row["from"] < row["to"]], ["*"], more)
+            self.assertEqual([row["scope"] for row in instants(rows)], ["a:read"] * bool(more))
 
     def test_a_folder_without_such_a_row_fails(self):
         key, _ = self.use_and_revoke_in_no_time(self.workspace())

@@ -31,9 +31,12 @@ class Rebound(ReboundCase):
     def test_a_scope_that_a_wildcard_replaced_keeps_its_row(self):
         home = self.workspace()
         key = self.moved_key(home, ["a:read"], ["*"])
-        wide, narrow = self.rows(home)
-        self.assertEqual((wide["scope"], narrow["scope"]), ("*", "a:read"))
-        self.assertEqual(narrow["from"], key.document["createdAt"])
+        rows = self.rows(home)
+        found = [(row["scope"], row["resource"]) for row in rows]
+        self.assertEqual(found, [("*", "agent/a1"), ("*", "agent/a2"), ("a:read", "agent/a1")])
+        self.assertEqual(
+            (rows[2]["from"], rows[2]["to"]), (key.document["createdAt"], rows[0]["from"])
+        )
 
     def test_an_earlier_empty_list_does_not_hide_a_later_scope(self):
         home = self.workspace(emptyScopes="all")

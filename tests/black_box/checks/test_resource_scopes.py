@@ -120,9 +120,10 @@ class ResourceScopes(CustomerCase):
             return [item[member] for item in json.loads(text)["items"]]
 
         self.assertEqual(report("inventory", "scopes"), [LIMIT])
-        self.assertEqual(report("privileged", "scope"), ["talk:*"])
+        self.assertEqual(report("privileged", "scope"), LIMIT)
+        self.assertEqual(report("privileged", "why"), ["limited wildcard", "wildcard"])
         self.assertEqual(report("access", "scope", "--since", since), LIMIT)
-        self.assertEqual(report("privileged", "scope", "--scope", "agents:read"), ["*"])
+        self.assertEqual(report("privileged", "heldScope", "--scope", "agents:read"), ["*"])
         self.assertEqual(report("privileged", "scope", "--scope", "agents:write"), [])
         terms = {"name": "Q1", "workspace": self.home, "dueAt": "2099-01-01T00:00:00Z"}
         review = self.expect(self.root.post("/v1/reviews", terms), 201)

@@ -16,8 +16,10 @@
 #include "tools/keyledger/offline/report_comparison.hpp"
 #include "tools/keyledger/report/report_flags.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <utility>
 
@@ -27,6 +29,31 @@ namespace {
 constexpr std::size_t listed_files_max = 10'000;
 // Every server that knows this format also gives salts.
 constexpr std::uint32_t first_format_with_salts = 6;
+// And none that knows this one merges rows.
+constexpr std::uint32_t first_format_with_standings = 7;
+
+// The version's three numbers in a head's `program`, such as "keyledger 0.5.0+3.g1a2b (reports 3)",
+// and then the form of its reports. What it doesn't state is 0.
+std::array<std::uint64_t, 4> numbers_of_program(std::string_view program) {
+    const auto take_after = [&](std::string_view mark) -> std::uint64_t {
+        const std::size_t at = program.find(mark);
+        if (at == program.npos) return 0;
+        program.remove_prefix(at + mark.size());
+        return decimal_number(program.substr(0, program.find_first_not_of("0123456789")))
+            .value_or(0);
+    };
+    return {take_after("keyledger "), take_after("."), take_after("."), take_after("(reports ")};
+}
+
+// This program can't tell what a newer one has changed from what a forger has.
+Result<void, Failure> require_known_program(const ReportCells& head) {
+    const std::string program = cell_at(head, "program");
+    const auto numbers = numbers_of_program(program);
+    if (numbers <= numbers_of_program(report_program()) && numbers.back() <= reports_form)
+        return {};
+    return Failure{"the reports are from a newer version, " + shown_text(program) + ", than this " +
+                   report_program() + ", so nothing is proved: upgrade, and verify them again"};
+}
 
 // Null unless it is the name of a report's file.
 const ReportKind* report_in_file(const std::filesystem::path& file) {
@@ -89,6 +116,10 @@ public:
         settle_salts();
         folder_.has_recent_rows =
             folder_.names_periods && (folder_.is_from_export || salts_ || servers_had_salts());
+        // A server computes the rows, whichever version asks it for them.
+        folder_.has_merged_rows = folder_.is_from_export
+                                      ? !folder_.has_held_scopes
+                                      : format_of_servers() < first_format_with_standings;
         ProgressLine progress;
         const auto written = run_report(api_, options_, api_.caller(), *this, progress);
         progress.clear();
@@ -125,16 +156,24 @@ private:
 
     Result<void, Failure> list_files() {
         std::error_code error;
+        std::vector<std::pair<std::string, std::string>> faults;
         for (const auto& entry : std::filesystem::directory_iterator(folder_.path, error)) {
             const std::string name = entry.path().filename();
             if (name == ".DS_Store" || name == "Thumbs.db" || name == "desktop.ini") continue;
             if (entry.is_regular_file())
                 files_.insert(name);
             else
-                findings_.differs(name, "added, and not a regular file");
+                faults.emplace_back(name, "added, and not a regular file");
         }
         if (error) return Failure{folder_.path + ": " + error.message(), ExitCode::not_found};
-        if (!expect("index.json")) return {};
+        if (expect("index.json")) TRY(read_index(faults));
+        // What a newer version has added is no fault.
+        TRY(require_known_program(folder_.head));
+        for (const auto& [file, what] : faults) findings_.differs(file, what);
+        return {};
+    }
+
+    Result<void, Failure> read_index(std::vector<std::pair<std::string, std::string>>& faults) {
         SavedReport index(path_of("index.json"));
         for (std::size_t count = 1; auto entry = index.next_row(); ++count) {
             if (count > listed_files_max) {
@@ -145,12 +184,12 @@ private:
             if (const auto piece = entry->extract("salts")) {
                 if (!salts_) salts_.emplace();
                 if (!salts_->add(piece.mapped()))
-                    findings_.differs("index.json", "has malformed salts");
+                    faults.emplace_back("index.json", "has malformed salts");
             }
             listed_[cell_at(*entry, "file")] = *entry;
         }
         if (!index.parsed().problem.empty())
-            findings_.differs("index.json", index.parsed().problem);
+            faults.emplace_back("index.json", index.parsed().problem);
         folder_.head = index.parsed().head;
         return {};
     }
@@ -172,11 +211,13 @@ private:
         options_ = read_report_flags(line_);
         options_.name = reports_.size() == 1 ? reports_.begin()->first->name : "all";
         options_.allows_several = true;
-        folder_.has_scope_filter = options_.scopes.has_value();
+        folder_.asked_scopes = options_.scopes.value_or(std::vector<std::string>());
+        TRY(require_known_program(folder_.head));
         const std::string program = cell_at(folder_.head, "program");
         folder_.is_of_other_version =
             program != report_program() && program != std::string("keyledger ") + program_version();
         folder_.names_periods = program.find("(reports ") != program.npos;
+        folder_.has_held_scopes = numbers_of_program(program).back() >= 3;
         folder_.is_from_export = cell_at(folder_.head, "server").starts_with("an export");
         return {};
     }
@@ -201,17 +242,20 @@ private:
         const bool has_newer_parts =
             salts_ || options_.name == "statements" || options_.name == "unknown" ||
             (folder_.is_from_export && api_.tables().known_format() >= first_format_with_salts);
-        if (has_newer_parts && !folder_.names_periods)
+        const bool needs_newer_reader =
+            folder_.is_from_export && api_.tables().known_format() >= first_format_with_standings;
+        if ((has_newer_parts && !folder_.names_periods) ||
+            (needs_newer_reader && !folder_.has_held_scopes))
             findings_.differs(folder_.path,
                               "changed head: its program can't have written this folder");
     }
 
     // Each node records the newest format that it knows, even if the ledger stays in an older one.
-    bool servers_had_salts() const {
+    std::uint32_t format_of_servers() const {
         const Tables& tables = api_.tables();
-        return std::max(tables.known_format(), read_by_all(*tables.formats(), *tables.nodes())) >=
-               first_format_with_salts;
+        return std::max(tables.known_format(), read_by_all(*tables.formats(), *tables.nodes()));
     }
+    bool servers_had_salts() const { return format_of_servers() >= first_format_with_salts; }
 
     // A forger would remove the salts, and then claim an author that has none.
     void settle_salts() {
@@ -372,6 +416,13 @@ private:
             findings_.note("warning", "the reports name another version, " +
                                           cell_at(folder_.head, "program") +
                                           "; later corrections show as differences");
+        }
+        if (folder_.merged_subjects > 0) {
+            findings_.note("warning",
+                           "version 0.5.0 or older merged the rows of the keys above that are not "
+                           "checked. They cover all access, but can show a later owner, or "
+                           "scopes that a key had for only part of the time. Ask an upgraded "
+                           "server for the reports again, with the same --as-of");
         }
         if (findings_.differences > 0) {
             return Failure{

@@ -25,13 +25,19 @@ constexpr Column access_columns[] = {{"KEY", "keyId"},   {"SINCE SEQ", "sinceSeq
                                      optional_column("HOLDER", "holder.name"),
                                      optional_column("BOUND TO", "boundTo"),
                                      optional_column("UNKNOWN", "unknown")};
-constexpr Column period_columns[] = {{"KEY", "keyId"}, {"FROM", "from"},   {"TO", "to"},
-                                     {"BY", "actor"},  {"SCOPE", "scope"}, {"OWNER", "owner"},
+constexpr Column period_columns[] = {{"KEY", "keyId"},
+                                     {"FROM", "from"},
+                                     {"TO", "to"},
+                                     {"BY", "actor"},
+                                     {"SCOPE", "scope"},
+                                     {"OWNER", "owner"},
                                      optional_column("LIMITED TO", "limitedTo"),
                                      optional_column("KIND", "kind"),
                                      optional_column("HOLDER", "holder.name"),
                                      optional_column("BOUND TO", "boundTo"),
-                                     optional_column("UNKNOWN", "unknown")};
+                                     optional_column("UNKNOWN", "unknown"),
+                                     optional_column("RESOURCE", "resource"),
+                                     optional_column("CHANGED BY", "changedBy")};
 constexpr Column other_way_columns[] = {{"OTHER WAY IN", "id"},
                                         {"SINCE", "since"},
                                         optional_column("FROM", "from"),

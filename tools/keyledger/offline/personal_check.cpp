@@ -97,7 +97,8 @@ std::vector<PersonalCheck::Stated> PersonalCheck::candidates(const PersonalCell&
         if (value.name != cell.name) continue;
         // An actor has the name of today, even in a report of the past.
         const bool is_of_moment = cell.key && cell.cell != actor_name_cell;
-        if (is_of_moment && (time ? value.time > *time : value.seq > as_of_)) break;
+        if (is_of_moment && (time ? value.time > *time : value.seq > std::min(as_of_, cell.as_of)))
+            break;
         // Within one millisecond, the row may be from before or after the change.
         if (!is_of_moment || value.time != time) found.clear();
         found.push_back(value);

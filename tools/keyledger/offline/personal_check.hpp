@@ -22,7 +22,7 @@ public:
     PersonalCheck(const FolderSalts& salts, const ExportApi& replayed, const EventLog& whole_export,
                   std::uint64_t as_of);
 
-    // `time` is set for a row that shows its key as of that time, instead of the event `as_of`.
+    // `time` is set for a row that shows its key as of that time, instead of an event.
     PersonalVerdict check(const PersonalCell& cell, const std::string& saved,
                           std::optional<Timestamp> time);
 

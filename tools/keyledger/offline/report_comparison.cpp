@@ -2,6 +2,7 @@
 
 #include "http/reports/event_reports.hpp"
 #include "http/reports/unknown_text.hpp"
+#include "http/text/csv.hpp"
 #include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/log/tree_rows.hpp"
@@ -76,6 +77,13 @@ bool is_recent_cell(const std::string& name) {
         "acceptedAtLeast", "boundTo",        "kind",           "name",   "notProved",
         "olderTokens",     "proof.sealedAt", "refusedAtLeast", "remark", "unknown"};
     return name.starts_with("holder.") || std::ranges::count(recent, name) > 0;
+}
+
+// These came with the third form of reports.
+bool is_standing_cell(const std::string& name, Report report) {
+    return name == "heldScope" || name == "heldScopes" || name == "usableScopes" ||
+           name == "changedSeq" || name == "changedBy" ||
+           (name == "resource" && (report == Report::access || report == Report::privileged));
 }
 
 bool is_same_cell(const std::string& saved, const std::string& right) {
@@ -178,10 +186,10 @@ bool ReportComparison::may_have_value(const ReportCells& row, const std::string&
     return was_given(name == "reason" ? envelope.reason : envelope.actor.address);
 }
 
-// `access` shows an administrator as of the end of the row's period, and other keys as of the end
-// of the report's.
+// A merged row of `access` shows an administrator as of the end of the row's period, and other keys
+// as of the end of the report's.
 std::optional<Timestamp> ReportComparison::time_of_names(const ReportCells& row) const {
-    if (report_ != Report::access) return {};
+    if (report_ != Report::access || !folder_.has_merged_rows) return {};
     if (cell_at(row, "workspace") == system_slug) return parse_rfc3339(cell_at(row, "to"));
     const auto as_of = parse_rfc3339(cell_at(recomputed_.head, "asOf.time"));
     const auto until = parse_rfc3339(cell_at(recomputed_.head, "filters.until"));
@@ -194,7 +202,7 @@ std::string ReportComparison::personal_difference(const Row& right, const std::s
     const auto but = [&](const char* what) { return name + " is " + shown_cell(saved) + what; };
     const auto cell =
         std::ranges::find(right.personal, std::string_view(name), &PersonalCell::cell);
-    if (cell == right.personal.end()) {
+    if (!folder_.personal || cell == right.personal.end()) {
         const bool is_provable = folder_.personal && (report_ != Report::key_history ||
                                                       cell_at(right.cells, "proved") == "true");
         if (!saved.empty() &&
@@ -203,7 +211,10 @@ std::string ReportComparison::personal_difference(const Row& right, const std::s
         if (!is_provable) unchecked_.insert(name);
         return {};
     }
-    switch (folder_.personal->check(*cell, saved, time_of_names(right.cells))) {
+    PersonalVerdict verdict = folder_.personal->check(*cell, saved, {});
+    if (const auto time = time_of_names(right.cells); time && verdict != PersonalVerdict::confirmed)
+        verdict = folder_.personal->check(*cell, saved, time);
+    switch (verdict) {
         case PersonalVerdict::confirmed:
             break;
         case PersonalVerdict::deleted_meanwhile:
@@ -220,11 +231,26 @@ std::string ReportComparison::personal_difference(const Row& right, const std::s
     return {};
 }
 
+bool ReportComparison::shows_plans_scopes(const ReportCells& right,
+                                          const std::string& saved) const {
+    const auto id = parse_key_id(cell_at(right, "id"));
+    const auto seq = decimal_number(cell_at(recomputed_.head, "asOf.seq"));
+    if (folder_.has_held_scopes || !id || !seq) return false;
+    const std::optional<PastKey> past = folder_.replayed->history().key_at(*id, *seq, 1);
+    if (!past || !past->state.plan.scopes) return false;
+    const JsonValue scopes = json_array(*past->state.plan.scopes.get());
+    return saved == csv_cell(&scopes);
+}
+
 std::string ReportComparison::differences(const ReportCells& saved, const Row& recomputed) {
     const ReportCells& right = recomputed.cells;
     std::vector<std::string> found;
     const auto add = [&](std::string what) {
         if (!what.empty()) found.push_back(std::move(what));
+    };
+    const auto may_lack = [&](const std::string& name) {
+        return (!folder_.has_held_scopes || folder_.has_merged_rows) &&
+               is_standing_cell(name, report_);
     };
     std::size_t shared = 0;
     for (const auto& [name, value] : saved) {
@@ -237,8 +263,10 @@ std::string ReportComparison::differences(const ReportCells& saved, const Row& r
         const bool lists_personal = name == "notProved" || name == "erased";
         if (other->second.empty() && is_personal_cell(name))
             add(personal_difference(recomputed, name, value));
-        else if (lists_personal && value != other->second)
+        else if (value != other->second && (lists_personal || (value.empty() && may_lack(name))))
             unchecked_.insert(name);
+        else if (name == "scopes" && value != other->second && shows_plans_scopes(right, value))
+            unchecked_.insert("scopes where version 0.5.0 shows those of a key's plan");
         else if (!is_same_cell(value, other->second))
             found.push_back(name + " is " + shown_cell(value) + ", expected " +
                             shown_cell(other->second));
@@ -247,6 +275,8 @@ std::string ReportComparison::differences(const ReportCells& saved, const Row& r
         if (shared == right.size() || saved.contains(name)) continue;
         if (folder_.personal && value.empty() && is_personal_cell(name))
             add(personal_difference(recomputed, name, ""));
+        else if (!value.empty() && may_lack(name))
+            unchecked_.insert(name);
         else if (folder_.is_of_other_version && (value.empty() || is_recent_cell(name)))
             absent_.insert(name);
         else if (!value.empty())
@@ -305,6 +335,59 @@ bool ReportComparison::is_excused_check(const ReportCells& saved, const ReportCe
     return true;
 }
 
+// Takes the rows without a match that merging explains. A subject with a row that it doesn't
+// explain keeps them all, so that the differences are shown as usual.
+void ReportComparison::settle_merged_rows() {
+    const bool is_of_access = report_ == Report::access || report_ == Report::privileged;
+    struct Subject {
+        std::vector<Rows::iterator> saved{}, recomputed{};
+        std::vector<Row> matched{};
+    };
+    std::map<std::string, Subject> subjects;
+    std::set<std::uint64_t> unmatched;
+    for (auto row = only_saved_.begin(); row != only_saved_.end(); ++row) {
+        subjects[subject_of_row(row->second.cells)].saved.push_back(row);
+        unmatched.insert(row->second.number);
+    }
+    for (auto row = only_recomputed_.begin(); row != only_recomputed_.end(); ++row)
+        subjects[subject_of_row(row->second.cells)].recomputed.push_back(row);
+    if (subjects.empty()) return;
+    // The rows that matched were dropped, but the file still has them.
+    SavedReport again(folder_.path + "/" + file_);
+    for (std::uint64_t number = 1; auto row = again.next_row(); ++number) {
+        const auto subject = subjects.find(subject_of_row(*row));
+        if (subject != subjects.end() && !unmatched.contains(number))
+            subject->second.matched.push_back({number, *row});
+    }
+    const auto as_of = parse_rfc3339(cell_at(recomputed_.head, "asOf.time")).value_or(Timestamp{});
+    for (const auto& [name, subject] : subjects) {
+        MergedRows rows{*folder_.replayed, is_of_access, as_of, folder_.asked_scopes};
+        for (const auto row : subject.saved) rows.saved.push_back(&row->second);
+        for (const auto row : subject.recomputed) rows.recomputed.push_back(&row->second);
+        for (const Row& row : subject.matched) {
+            rows.saved.push_back(&row);
+            rows.recomputed.push_back(&row);
+        }
+        const auto may_stand = [&](Rows::iterator row) {
+            const ReportCells& saved = row->second.cells;
+            return rows.may_stand(saved,
+                                  [&](const Row& one) { return differences(saved, one).empty(); });
+        };
+        if (!std::ranges::all_of(subject.saved, may_stand)) continue;
+        const std::uint64_t before = merged_count_ + excused_count_;
+        merged_count_ += subject.saved.size();
+        std::vector<Rows::iterator> covered = subject.recomputed;
+        std::erase_if(covered,
+                      [&](Rows::iterator row) { return !rows.has_saved(row->second.cells); });
+        excused_count_ += covered.size();
+        for (const auto row : covered) only_recomputed_.erase(row);
+        for (const auto row : subject.saved) only_saved_.erase(row);
+        if (merged_count_ + excused_count_ == before) continue;
+        ++folder_.merged_subjects;
+        folder_.findings.note(file_, "not checked: the owner, name, scopes and grant of " + name);
+    }
+}
+
 // Describes a row that released versions leave out. Returns nothing for any other row.
 std::string ReportComparison::excused_omission(const ReportCells& right) const {
     if (folder_.has_recent_rows) return {};
@@ -314,7 +397,7 @@ std::string ReportComparison::excused_omission(const ReportCells& right) const {
     if (cell_at(right, "from") == cell_at(right, "to"))
         return "access that began and ended at one time";
     const auto id = parse_key_id(cell_at(right, "keyId"));
-    if (!folder_.has_scope_filter && id && was_bound_anew(*folder_.replayed, *id))
+    if (folder_.asked_scopes.empty() && id && was_bound_anew(*folder_.replayed, *id))
         return "access of a key whose resource was changed";
     return {};
 }
@@ -366,7 +449,12 @@ void ReportComparison::finish() {
         folder_.is_strict ? findings.differs(file_, note) : findings.note(file_, note);
     for (const std::string& name : absent_)
         if (present_.contains(name)) findings.differs(file_, name + " is missing in some rows");
+    const auto is_new = [&](const std::string& name) { return is_standing_cell(name, report_); };
+    if (!folder_.has_held_scopes && std::ranges::any_of(present_, is_new))
+        findings.differs(file_, "changed head: its program can't have written these columns");
     compare_head();
+    if (folder_.has_merged_rows && (report_ <= Report::privileged || report_ == Report::access))
+        settle_merged_rows();
     for (const auto& [identity, row] : only_saved_) {
         const std::string name = "row " + std::to_string(row.number) + " (" + identity + ")";
         if (const auto right = only_recomputed_.extract(identity))
@@ -380,6 +468,10 @@ void ReportComparison::finish() {
             ++excused_count_;
             folder_.doubt(
                 file_, "omits " + omitted + " (" + identity + "), as version 0.4.0 and older do");
+        } else if (!folder_.has_held_scopes && cell_at(row.cells, "why") == why_limited) {
+            ++excused_count_;
+            findings.note(file_, "omits a wildcard that a limit narrows (" + identity +
+                                     "), as version 0.5.0 and older do");
         } else {
             findings.differs(file_,
                              "missing row " + std::to_string(row.number) + " (" + identity + ")");
@@ -391,7 +483,8 @@ void ReportComparison::finish() {
     }
     std::vector<std::string> notes;
     if (findings.differences == before)
-        notes.push_back(counted(saved_count_, "row matches", "rows match"));
+        notes.push_back(counted(saved_count_ - merged_count_, "row matches", "rows match"));
+    if (merged_count_ > 0) notes.push_back(counted(merged_count_, "merged row", "merged rows"));
     if (!unchecked_.empty())
         notes.push_back("not checked: " + joined({unchecked_.begin(), unchecked_.end()}, ", "));
     if (!absent_.empty())

@@ -18,9 +18,13 @@ void each_personal_cell(
         if (!value) value = member(otherwise);
         return value ? std::string_view(value->text) : std::string_view();
     };
+    // A row of `access` has the names that were in force when its run began.
+    const std::uint64_t as_of =
+        decimal_number(member("to") ? either("changedSeq", "sinceSeq") : "").value_or(UINT64_MAX);
     if (const auto key = parse_key_id(either("keyId", "id"))) {
         for (const std::string_view name : {"name", "owner"})
-            if (const JsonValue* value = member(name)) visit({name, name, key, 0}, value->text);
+            if (const JsonValue* value = member(name))
+                visit({name, name, key, 0, as_of}, value->text);
     }
     const JsonValue* const actor = member("actor");
     const auto seq = actor ? decimal_number(either("sinceSeq", "seq")) : std::nullopt;
@@ -30,7 +34,7 @@ void each_personal_cell(
         visit({"reason", "reason", {}, *seq}, reason->text);
     const auto visit_name = [&](std::string_view cell, const JsonValue* who) {
         if (const auto id = who ? parse_key_id(text_at(*who, "id")) : std::nullopt)
-            visit({cell, "name", id, *seq}, text_at(*who, "name"));
+            visit({cell, "name", id, *seq, as_of}, text_at(*who, "name"));
     };
     visit_name(actor_name_cell, actor->find("identity"));
     visit_name("holder.name", member("holder"));

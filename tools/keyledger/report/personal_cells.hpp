@@ -13,6 +13,7 @@ struct PersonalCell {
     std::string_view name;     // as in PersonalValue
     std::optional<KeyId> key;  // whose setting it is; otherwise it is in the event's envelope
     std::uint64_t seq = 0;     // of the row's event
+    std::uint64_t as_of = UINT64_MAX;  // if the row shows the key before the report's moment
 };
 
 inline constexpr std::string_view actor_name_cell = "actor.identity.name";

@@ -115,7 +115,9 @@ function Answer({ path, day, ofAdmins }: AnswerProperties): ReactElement {
         <Table
           caption={title}
           items={items}
-          keyOf={(one) => `${one.keyId} ${one.scope} ${one.from} ${one.sinceSeq} ${one.boundTo}`}
+          keyOf={(one) =>
+            [one.keyId, one.scope, one.from, one.changedSeq ?? one.sinceSeq, one.boundTo].join(' ')
+          }
           mark={() => [day, ofAdmins]}
           columns={[
             [
@@ -143,7 +145,7 @@ function Answer({ path, day, ofAdmins }: AnswerProperties): ReactElement {
               (item) => (
                 <>
                   <Scope name={item.limitedTo?.join(' ') ?? item.scope} />
-                  <AccessNotes {...item} />
+                  <AccessNotes {...item} heldScope={item.limitedTo ? (item.scope ?? '*') : ''} />
                 </>
               ),
             ],

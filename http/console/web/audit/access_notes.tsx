@@ -1,10 +1,18 @@
-// What qualifies an administrator's scope: its workspaces, and what the ledger can't know.
+// What qualifies a scope: the wildcard that it is left of, an administrator's workspaces, and what
+// the ledger can't know.
 
 import type { ReactElement } from 'react';
 import { text } from '../text';
 
-export function AccessNotes(of: { boundTo?: string[]; unknown?: string }): ReactElement {
+interface Notes {
+  heldScope?: string;
+  boundTo?: string[];
+  unknown?: string;
+}
+
+export function AccessNotes(of: Notes): ReactElement {
   const doubt = of.unknown === 'claims_not_seen' ? text.auditClaimsUnseen : text.auditClaimsOld;
-  const notes = [of.boundTo?.join(', '), of.unknown && doubt].filter(Boolean).join(' · ');
+  const held = of.heldScope && text.auditHolds(of.heldScope);
+  const notes = [held, of.boundTo?.join(', '), of.unknown && doubt].filter(Boolean).join(' · ');
   return <>{notes && <div className="muted small">{notes}</div>}</>;
 }

@@ -100,6 +100,14 @@ export function cellOf(row: Row, field: FieldName, asOf?: Head['asOf']): ReactNo
       );
     case 'scopes':
       if (row.effective) return effectiveScopes(row.effective as Grants);
+      if (row.heldScopes) {
+        return (
+          <>
+            {plain(row.usableScopes) && <Scope name={plain(row.usableScopes)} />}
+            <AccessNotes heldScope={plain(row.heldScopes)} />
+          </>
+        );
+      }
       return words ? <Scope name={words} /> : <EmptyScopes {...row} seq={asOf?.seq} />;
     case 'route':
       return <code>{words}</code>;

@@ -1181,6 +1181,7 @@ export const text = {
     'Unknown: depends on claims at the provider',
     'Se desconoce: depende de los atributos en el proveedor',
   ),
+  auditHolds: (scopes: string) => t(`Holds ${scopes}`, `Tiene ${scopes}`),
   auditClaimsOld: t(
     'Unless claims changed after the last sign-in',
     'Salvo cambios de atributos tras el último acceso',
