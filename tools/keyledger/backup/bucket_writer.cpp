@@ -301,36 +301,38 @@ Result<void, Failure> BucketWriter::store_piece(const std::string& object,
 // Both clocks must agree that a backup is old.
 ExitCode BucketWriter::prune() {
     if (!policy_.keep) return ExitCode::success;
-    const auto pruned = delete_before(std::min(newest_.made, system_clock().now()) - *policy_.keep);
+    std::optional<BackupName> lost;
+    const auto pruned =
+        delete_before(std::min(newest_.made, system_clock().now()) - *policy_.keep, lost);
+    const auto is_verified = [this](const auto& name) {
+        return catalog_.was_verified(name) == true;
+    };
+    // It can't be spared, because --keep also bounds how long erased data survives.
+    if (lost && std::ranges::none_of(catalog_.names(), is_verified))
+        warn("--keep has deleted the last verified backup, " + to_text(*lost) +
+             "; test a newer one with `keyledger restore --trial`");
     if (pruned) return ExitCode::success;
     return say(line_, "the backup is stored, but pruning failed: " + pruned.error().what,
                pruned.error().exit_code);
 }
 
-Result<void, Failure> BucketWriter::delete_before(Timestamp limit) {
+Result<void, Failure> BucketWriter::delete_before(Timestamp limit,
+                                                  std::optional<BackupName>& lost) {
     TRY(catalog_.refresh());
     const std::set<BackupName>& names = catalog_.names();
     if (!names.contains(newest_.name))
         return Failure{"the store has lost its manifest", ExitCode::integrity};
     std::size_t backups = 0, objects = 0;
-    const auto is_verified = [this](const BackupName& name) {
-        return catalog_.was_verified(name).value_or(false);
-    };
-    std::optional<BackupName> lost;  // the newest verified one that is deleted
     for (; names.begin()->time < limit; ++backups) {
         const BackupName oldest = *names.begin();
         // A manifest that can't be read costs only the warning.
-        if (!is_verified(newest_.name) && !read_.contains(oldest)) (void)catalog_.read(oldest);
-        if (is_verified(oldest)) lost = oldest;
+        if (catalog_.was_verified(newest_.name) != true && !read_.contains(oldest))
+            (void)catalog_.read(oldest);
+        if (catalog_.was_verified(oldest) == true) lost = oldest;
         TRY(catalog_.remove(oldest));
         read_.erase(oldest);
     }
-    auto read = read_manifests(all_backups);
-    // It can't be spared, because --keep also bounds how long erased data survives.
-    if (lost && std::ranges::none_of(names, is_verified))
-        warn("--keep has deleted the last verified backup, " + to_text(*lost) +
-             "; test a newer one with `keyledger restore --trial`");
-    if (!read) return read;
+    TRY(read_manifests(all_backups));
     if (damage_) return *damage_;
     std::erase_if(known_,
                   [&](const auto& known) { return known.second.last_use < *names.begin(); });

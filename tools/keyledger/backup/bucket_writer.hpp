@@ -53,7 +53,8 @@ private:
     Result<void, Failure> store_file(const BackupSpool& spool, const BackupFile& sent,
                                      BucketFile& file);
     Result<void, Failure> store_piece(const std::string& object, const std::string& bytes);
-    Result<void, Failure> delete_before(Timestamp limit);
+    // Sets `lost` to the newest verified backup that it deletes, even if it then fails.
+    Result<void, Failure> delete_before(Timestamp limit, std::optional<BackupName>& lost);
     void warn(const std::string& what) const;
 
     const CommandLine& line_;
