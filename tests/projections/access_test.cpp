@@ -435,8 +435,9 @@ TEST_CASE("a new owner starts a row, which keeps the event of its grant") {
     std::vector<AccessItem> items = items_of(history, question);
     std::erase_if(items, [](const AccessItem& item) { return item.key != key_id(1); });
     REQUIRE(items.size() == 2);
-    CHECK(granted_period(items[0]) == GrantedPeriod{made, start, start + 1h});
-    CHECK(granted_period(items[1]) == GrantedPeriod{made, start + 1h, start + 2h});
+    const Timestamp change_time = read_whole_event(history.log, handed)->envelope.time;
+    CHECK(granted_period(items[0]) == GrantedPeriod{made, start, change_time});
+    CHECK(granted_period(items[1]) == GrantedPeriod{made, change_time, start + 2h});
     CHECK(std::tie(items[0].owner, items[0].changed_seq) == std::tuple("mallory", made));
     CHECK(std::tie(items[1].owner, items[1].changed_seq) == std::tuple("walter", handed));
 }
