@@ -78,6 +78,7 @@ class StackSteps(DriverCase):
     """One driver for the class, with a key that can only check, behind a proxy of its own."""
 
     stacked = None
+    hang_up_cancels = False  # whether the framework tells the handler, as by a context or a signal
 
     def setUp(self):
         super().setUp()
@@ -334,7 +335,8 @@ class StackCases(StackSteps):
         self.assertEqual(self.spent(key), 1)
 
     def test_after_a_hang_up_the_handlers_status_decides_for_a_stack(self):
-        for status, units in ((200, ()), (500, (1,))):
+        # The failure of a cancelled handler is a case of client_life_cases.py.
+        for status, units in ((200, ()), *([] if self.hang_up_cancels else [(500, (1,))])):
             with self.subTest(status):
                 key = self.payer()
                 with self.held_in_handler("refund", key, answering(status)) as visit:
