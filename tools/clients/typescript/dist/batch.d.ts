@@ -1,4 +1,4 @@
-import type { Receiver } from "./post.js";
+import type { Receiver, ResponseHeaders } from "./post.js";
 export declare const LINES = "application/x-ndjson";
 /** What a single check would have got. Status 0 is no response, and `body` is then the cause. */
 export interface Result {
@@ -14,10 +14,13 @@ export interface Pending {
 }
 export declare class Batch implements Receiver {
 	#private;
-	/** `report` learns whether batches get through, unless the checks are cancelled before that. */
-	constructor(checks: Pending[], report: (worked: boolean) => void);
+	/**
+	 * `isTrusted` says that the node has answered its latest batch. `report` learns whether this one
+	 * gets through, unless the checks are cancelled before that.
+	 */
+	constructor(checks: Pending[], isTrusted: boolean, report: (worked: boolean) => void);
 	onStart(abort: () => void): void;
-	onHead(status: number, contentType: string): void;
+	onHead(status: number, headers: ResponseHeaders): void;
 	onData(chunk: Uint8Array): void;
 	onEnd(): void;
 	onError(cause: unknown): void;

@@ -1,3 +1,4 @@
+import { afterTimeout, Timeout } from "./deadline.js";
 export const LINES = "application/x-ndjson";
 const UNREADABLE = { status: 200 };
 const NEWLINE = 10;
@@ -8,13 +9,15 @@ export class Batch {
 	#givenUp = new Set();
 	#cleanups = [];
 	#report;
+	#isTrusted;
 	#waiting;
 	#abort;
 	#unfinishedLine;
 	#hasResponse = false;
 	#hasTimedOut = false;
 	#isOver = false;
-	constructor(checks, report) {
+	constructor(checks, isTrusted, report) {
+		this.#isTrusted = isTrusted;
 		this.#unanswered = checks;
 		this.#waiting = checks.length;
 		this.#report = report;
@@ -25,8 +28,7 @@ export class Batch {
 				this.#watch(signal, index);
 		});
 		for (const timeout of timeouts) {
-			const timer = setTimeout(() => this.#expire(timeout), Math.min(timeout, 2 ** 31 - 1));
-			this.#cleanups.push(() => clearTimeout(timer));
+			this.#cleanups.push(afterTimeout(timeout, () => this.#expire(timeout)));
 		}
 	}
 	onStart(abort) {
@@ -35,8 +37,9 @@ export class Batch {
 		else
 			this.#abort = abort;
 	}
-	onHead(status, contentType) {
-		this.#hasResponse = status === 200 && contentType.split(";")[0].trim().toLowerCase() === LINES;
+	onHead(status, headers) {
+		const mediaType = headers.get("content-type")?.split(";")[0].trim().toLowerCase();
+		this.#hasResponse = status === 200 && mediaType === LINES;
 		if (!this.#hasResponse)
 			this.#fail();
 	}
@@ -63,7 +66,10 @@ export class Batch {
 			this.#fail({ status: 0, body: new Error("the response ended before the check's line") });
 	}
 	onError(cause) {
-		this.#fail(isNetworkFailure(cause) ? { status: 0, body: cause } : undefined);
+		this.#fail(isNetworkFailure(cause) ? this.#failedAttempt(cause) : undefined);
+	}
+	#failedAttempt(cause) {
+		return this.#isTrusted || this.#hasResponse ? { status: 0, body: cause } : undefined;
 	}
 	#read(text) {
 		const line = parsed(text);
@@ -79,7 +85,7 @@ export class Batch {
 	}
 	#watch(signal, index) {
 		const cancel = () => {
-			if (!this.#giveUp(this.#unanswered[index], signal.reason))
+			if (!this.#giveUp(this.#unanswered[index], { status: 0, body: signal.reason }))
 				return;
 			if (signal.reason?.name === "TimeoutError")
 				this.#hasTimedOut = true;
@@ -89,20 +95,20 @@ export class Batch {
 		this.#cleanups.push(() => signal.removeEventListener("abort", cancel));
 	}
 	#expire(timeout) {
-		const cause = new Error(`timed out after ${timeout} ms`);
+		const result = this.#failedAttempt(new Timeout(timeout));
 		for (const check of this.#unanswered) {
 			if (check && Object.is(check.timeout, timeout))
-				this.#giveUp(check, cause);
+				this.#giveUp(check, result);
 		}
 		this.#hasTimedOut = true;
 		this.#closeIfUnwanted();
 	}
-	#giveUp(check, cause) {
+	#giveUp(check, result) {
 		if (!check || this.#givenUp.has(check))
 			return false;
 		this.#givenUp.add(check);
 		this.#waiting--;
-		check.settle({ status: 0, body: cause });
+		check.settle(result);
 		return true;
 	}
 	#closeIfUnwanted() {

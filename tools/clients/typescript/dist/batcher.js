@@ -14,6 +14,7 @@ export class Batcher {
 	#checksMax = 0;
 	#pausedUntil = 0;
 	#nextPause = FIRST_PAUSE_MS;
+	#hasWorked = false;
 	constructor(sender) {
 		this.#sender = sender;
 	}
@@ -71,9 +72,10 @@ export class Batcher {
 			return `{"idempotencyKey":${key},${trace}${billingOf(check)}${check.body.slice(1)}`;
 		});
 		const body = `{"checks":[${items.join(",")}]}`;
-		this.#sender.send(body, new Batch(batch, (worked) => this.#note(worked)));
+		this.#sender.send(body, new Batch(batch, this.#hasWorked, (worked) => this.#note(worked)));
 	}
 	#note(worked) {
+		this.#hasWorked = worked;
 		if (worked) {
 			this.#nextPause = FIRST_PAUSE_MS;
 		}

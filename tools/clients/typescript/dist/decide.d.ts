@@ -17,7 +17,8 @@ export interface GuardOptions<R> extends Check {
 	/**
 	 * The statuses of responses whose check is refunded, such as `(status) => status >= 500`. With
 	 * several guards, set it on the first: the checks of earlier guards can't be refunded. A later
-	 * guard's denial or failure is always refunded. The client needs a `token`.
+	 * guard's denial or failure is always refunded. The client needs a `token`. An empty list is
+	 * enough for `refundRequest`.
 	 */
 	refundOn?: readonly number[] | ((status: number) => boolean | Promise<boolean>) | undefined;
 	/** How many reverse proxies append to `X-Forwarded-For`. Next.js isn't one. Default: 0. */

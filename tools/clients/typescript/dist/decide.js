@@ -3,6 +3,7 @@ import { lacksKey } from "./client.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import { addressOf, isPreflight, originOf } from "./incoming.js";
 import { refundReporter, REPORT_INTERVAL_MS, ruleOf } from "./refund-policy.js";
+import { Slots } from "./slots.js";
 import { bounded, TokenPlaces } from "./token-places.js";
 const OWN_SPELLINGS = new Map([["refundon", "refundOn"], ["tokenfrom", "tokenFrom"]]);
 const WITHOUT_KEY = { allowed: true, key: null, headers: {} };
@@ -78,6 +79,7 @@ export function decider(client, options) {
 	}
 	async function decide(request, incoming, visit) {
 		try {
+			Slots.setLatestVisit(request, visit);
 			if (rule)
 				visit.addRule(rule, (cause) => reportRefund(cause, request));
 			if (tokenFrom)

@@ -16,7 +16,10 @@ export declare class KeyledgerError extends Error {
 	readonly errors: NonNullable<Problem["errors"]>;
 	constructor(status: number, problem: Partial<Problem>, cause?: unknown);
 }
-/** No response, or 408, 502, 503 or 504, after all retries. A change may have been made. */
+/**
+ * No response, or 408, 502 to 504, 520 to 524 or 530, after all retries. A change may have been
+ * made.
+ */
 export declare class UnavailableError extends KeyledgerError {
 	name: string;
 	/** Repeat the call with this `idempotencyKey`, and the change is made at most once. */

@@ -40,6 +40,12 @@ export interface HonoContextLike {
  * for a preflight with `preflight: "pass"`, and on routes without a guard.
  */
 export declare function keyOf(request: object): VerifyAllowed | null;
+/**
+ * Refunds the checks of a request (in Hono, of a context), as when a stream fails after its 200.
+ * That happens in the background, and only once. Returns false if none of the request's guards has
+ * `refundOn`, which may be an empty list.
+ */
+export declare function refundRequest(request: object): boolean;
 /** Wraps a Fetch-style handler (Workers, Next.js, Bun, Deno). Further arguments are passed on. */
 export declare function guard<R extends Request = Request, Rest extends unknown[] = []>(client: Keyledger, options: GuardOptions<R>, handler: (request: R, key: VerifyAllowed | null, ...rest: Rest) => Response | Promise<Response>): (request: R, ...rest: Rest) => Promise<Response>;
 /** Middleware for Express and Connect. */

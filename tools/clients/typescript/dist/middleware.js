@@ -1,9 +1,18 @@
 import { decider, setHeaders } from "./decide.js";
+import { isBun } from "./runtime.js";
 import { Slots } from "./slots.js";
 import { Visit } from "./visit.js";
 import { outlast, watchResponse } from "./watch.js";
 export function keyOf(request) {
 	return Slots.key(request);
+}
+export function refundRequest(request) {
+	const { raw, req } = Object(request);
+	const visit = Slots.latestVisit(request) ?? Slots.latestVisit(raw ?? req?.raw);
+	if (!visit?.wantsReceipts)
+		return false;
+	visit.refundNow();
+	return true;
 }
 export function guard(client, options, handler) {
 	const decide = decider(client, options);
@@ -16,6 +25,8 @@ export function guard(client, options, handler) {
 		try {
 			const decision = await decide(request, fromFetch(request, rest[0]), visit);
 			isLent = decision.allowed && lend(request, visit);
+			if (visit.refunds)
+				visit.outlast = (refunds) => outlast(refunds, () => rest);
 			const response = decision.allowed
 				? withLimits(await handler(request, decision.key, ...rest), decision.headers, visit)
 				: new Response(decision.body, decision);
@@ -26,20 +37,26 @@ export function guard(client, options, handler) {
 			if (isLent)
 				takeBack(request, visit);
 			if (isOutermost)
-				visit.end(status);
+				endFetchVisit(visit, request, status);
 			if (visit.refunds)
-				outlast(visit.refunds, () => rest);
+				visit.outlast?.(visit.refunds);
 		}
 	};
+}
+function endFetchVisit(visit, request, status) {
+	const signal = visit.refunds && status >= 400 ? request.signal : undefined;
+	visit.isAbandoned = Boolean(signal?.aborted) && signal.reason?.name !== "TimeoutError";
+	visit.end(status);
 }
 function withLimits(response, headers, visit) {
 	const names = Object.keys(headers);
 	if (names.length === 0 || !(response?.status >= 200))
 		return response;
-	const copy = new Response(response.body, response);
+	const isUntyped = isBun && response.status !== 204 && !response.headers.has("content-type");
+	const own = isUntyped ? response : new Response(response.body, response);
 	for (const name of names)
-		copy.headers.set(name, visit.headers[name]);
-	return copy;
+		own.headers.set(name, visit.headers[name]);
+	return own;
 }
 export function expressGuard(client, options) {
 	const decide = decider(client, options);
@@ -47,8 +64,12 @@ export function expressGuard(client, options) {
 		const visit = nodeVisit(request, response);
 		if (options.refundOn)
 			watchResponse(response, visit);
+		const outgoing = response;
+		const hadEnded = outgoing.writableEnded;
 		decide(request, fromNode(request), visit)
 			.then((decision) => {
+			if (outgoing.writableEnded && !hadEnded)
+				return;
 			const own = (name) => response.getHeader?.(name);
 			setHeaders(decision, own, (name, value) => response.setHeader(name, value));
 			if (decision.allowed) {
@@ -96,12 +117,16 @@ export function honoGuard(client, options) {
 		let status = 500;
 		try {
 			const decision = await decide(context, fromFetch(raw, context.env), visit);
+			if (visit.refunds) {
+				visit.outlast = (refunds) => outlast(refunds, () => [context.executionCtx]);
+			}
 			if (!decision.allowed) {
 				status = decision.status;
 				return honoDenial(context, decision);
 			}
 			Slots.setKey(context, decision.key);
 			isLent = lend(raw, visit);
+			Slots.setLatestVisit(raw, visit);
 			await next();
 			for (const name of Object.keys(decision.headers))
 				context.header(name, visit.headers[name]);
@@ -111,11 +136,11 @@ export function honoGuard(client, options) {
 			if (isLent)
 				takeBack(raw, visit);
 			if (isOutermost && status !== undefined)
-				visit.end(status);
+				endFetchVisit(visit, raw, status);
 			else if (isOutermost)
 				visit.isWatched = false;
 			if (visit.refunds)
-				outlast(visit.refunds, () => [context.executionCtx]);
+				visit.outlast?.(visit.refunds);
 		}
 	};
 }

@@ -16,7 +16,10 @@ export interface Probed {
 	probe?: Probe;
 	/** When its latest probe failed, if that took long, and it hasn't answered since. */
 	silentAt?: number;
+	/** Whether a request to it has ever timed out over TLS. */
+	avoidsHttp2?: boolean;
 }
+export declare function noteTimeout(node: Probed): void;
 export declare function avoid(node: Probed, milliseconds: number): void;
 /** Yields the nodes that may be current, as they respond, and whether they have said so. */
 export declare function candidates<Node extends Probed>(nodes: Node[], send: Fetch, timeout: number, signal: AbortSignal | undefined): AsyncGenerator<[Node, boolean]>;

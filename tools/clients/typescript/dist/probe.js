@@ -1,7 +1,12 @@
 import { isNetworkFailure } from "./batch.js";
+import { afterTimeout } from "./deadline.js";
+import { withoutHttp2 } from "./runtime.js";
 export const REFUSED_MS = 5000;
 export const SILENT_MS = 30_000;
-export const UNAVAILABLE = [408, 502, 503, 504];
+export const UNAVAILABLE = [408, 502, 503, 504, 520, 521, 522, 523, 524, 530];
+export function noteTimeout(node) {
+	node.avoidsHttp2 = node.url.startsWith("https:");
+}
 export function avoid(node, milliseconds) {
 	node.avoidedUntil = performance.now() + milliseconds;
 }
@@ -47,21 +52,24 @@ function probeOf(node, send, timeout) {
 	});
 	return (node.probe = probe);
 }
-async function stateOf({ url }, send, timeout) {
+async function stateOf(node, send, timeout) {
 	const controller = new AbortController();
 	const { signal } = controller;
-	const timer = setTimeout(() => controller.abort(), timeout);
+	const cancel = afterTimeout(timeout, () => controller.abort());
 	try {
 		const init = { method: "GET", headers: new Headers(), redirect: "manual", signal };
-		const response = await send(`${url}/readyz?require=current`, init);
+		const detour = node.avoidsHttp2 && withoutHttp2(send);
+		const response = await send(`${node.url}/readyz?require=current`, { ...init, ...detour });
 		await response.arrayBuffer();
 		return response.ok ? "current" : UNAVAILABLE.includes(response.status) ? "failed" : "unknown";
 	}
 	catch (cause) {
+		if (signal.aborted)
+			noteTimeout(node);
 		return signal.aborted || isNetworkFailure(cause) ? "failed" : "unknown";
 	}
 	finally {
-		clearTimeout(timer);
+		cancel();
 	}
 }
 export function pause(milliseconds, signal, until) {

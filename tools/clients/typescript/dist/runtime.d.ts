@@ -1,7 +1,13 @@
 export interface Dispatcher {
 	dispatch(request: object, handler: object): unknown;
 }
+/** What Node and Deno add to the options of fetch. */
+export interface Detour {
+	dispatcher?: Dispatcher;
+	client?: unknown;
+}
 export declare const isWorker: boolean;
+export declare const isBun: boolean;
 export declare const canBatch: boolean;
 /** Only if `canBatch`. */
 export declare function atEndOfTurn(callback: () => void): void;
@@ -16,6 +22,13 @@ export declare function inBackground(callback: () => void, milliseconds: number)
 export declare function dispatcherOf(send: unknown): Dispatcher | undefined;
 /** Whether `send` is the runtime's own fetch, and calls none of the program's code. */
 export declare function isStockFetch(send: unknown): boolean;
+/** Whether `send` is Node's own fetch, and nothing would notice a request that bypasses it. */
+export declare function isUnwatchedNodeFetch(send: unknown): boolean;
+/**
+ * The options that keep the runtime's own fetch to HTTP/1.1, where an attempt that is given up
+ * closes its connection. Over HTTP/2 it ends only its stream, and a dead connection stays in use.
+ */
+export declare function withoutHttp2(send: unknown): Detour | undefined;
 export declare function uniqueId(): string;
 /** A server may imitate a page's globals, as with jsdom. */
 export declare function isBrowser(): boolean;

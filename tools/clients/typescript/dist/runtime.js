@@ -1,6 +1,7 @@
 const host = globalThis;
 const versions = host.process?.versions;
 export const isWorker = Boolean(host.WebSocketPair || host.EdgeRuntime);
+export const isBun = Boolean(versions?.bun);
 const isServer = Boolean(versions?.node && host.Buffer && !isWorker);
 const { setImmediate } = host;
 export const canBatch = isServer && sourceOf(setImmediate).startsWith("function setImmediate(");
@@ -39,7 +40,7 @@ const isPlainAgent = remembered((agent) => {
 const isBunOrDenoFetch = remembered((send) => {
 	if (send?.name !== "fetch" || "mock" in send)
 		return false;
-	if (versions?.bun)
+	if (isBun)
 		return /^function fetch\(\) {\s*\[native code]/.test(sourceOf(send));
 	return Boolean(versions?.deno) && sourceOf(send).includes("lazyFetch().fetch(");
 });
@@ -48,6 +49,25 @@ export function isStockFetch(send) {
 	if (!agent)
 		return isBunOrDenoFetch(send);
 	return isStockDispatch(agent.dispatch) && isPlainAgent(agent);
+}
+const TRACERS_CHANNELS = ["request:create", "request:headers", "client:sendHeaders"]
+	.map((name) => `undici:${name}`);
+export function isUnwatchedNodeFetch(send) {
+	if (!dispatcherOf(send) || !isStockFetch(send))
+		return false;
+	const channels = host.process?.getBuiltinModule?.("diagnostics_channel");
+	return channels !== undefined && !TRACERS_CHANNELS.some((name) => channels.hasSubscribers(name));
+}
+let denoClient;
+export function withoutHttp2(send) {
+	const agent = dispatcherOf(send);
+	if (agent && UNDICI_MAJOR >= 8 && isStockFetch(send)) {
+		const dispatch = (request, handler) => agent.dispatch({ ...request, allowH2: false }, handler);
+		return { dispatcher: { dispatch } };
+	}
+	if (!host.Deno?.createHttpClient || !isStockFetch(send))
+		return undefined;
+	return { client: (denoClient ??= host.Deno.createHttpClient({ http2: false })) };
 }
 function remembered(test) {
 	let last;

@@ -6,6 +6,7 @@ class Existing {
 export class Slots extends Existing {
 	#key = null;
 	#visit;
+	#latestVisit;
 	static key(request) {
 		return Object(request) === request && #key in request ? request.#key : null;
 	}
@@ -17,5 +18,12 @@ export class Slots extends Existing {
 	}
 	static setVisit(request, visit) {
 		(#visit in request ? request : new Slots(request)).#visit = visit;
+	}
+	static latestVisit(request) {
+		const target = Object(request);
+		return #latestVisit in target ? target.#latestVisit : undefined;
+	}
+	static setLatestVisit(request, visit) {
+		(#latestVisit in request ? request : new Slots(request)).#latestVisit = visit;
 	}
 }

@@ -53,6 +53,9 @@ export class TokenPlaces {
 		if (known.some((other) => other.name === name && other.hasScheme !== hasScheme)) {
 			throw new TypeError(`tokenFrom reads ${header} both with and without a scheme`);
 		}
+		if (hasScheme && scheme.toLowerCase() === "basic") {
+			console.warn("keyledger: tokenFrom doesn't decode Basic credentials: use the option token");
+		}
 		this.headerNames.push(header);
 		this.#headers.push({ name, hasScheme, read: hasScheme ? after(scheme) : whole });
 	}

@@ -1,11 +1,12 @@
 import { LINES } from "./batch.js";
 import { Batcher } from "./batcher.js";
 import { checkCallbacks, isBug } from "./callbacks.js";
+import { afterTimeout, Timeout } from "./deadline.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import { isSentByNodeFetch } from "./node.js";
-import { post } from "./post.js";
-import { REFUSED_MS, SILENT_MS, UNAVAILABLE, avoid, candidates, pause, skip } from "./probe.js";
-import { isBrowser, isStockFetch, uniqueId } from "./runtime.js";
+import { directFetch, post } from "./post.js";
+import { REFUSED_MS, SILENT_MS, UNAVAILABLE, avoid, candidates, noteTimeout, pause, skip, } from "./probe.js";
+import { isBrowser, isStockFetch, isUnwatchedNodeFetch, uniqueId, withoutHttp2 } from "./runtime.js";
 const VERIFY = "/v1/verify";
 export const REFUND_CHECK = "/v1/verify:refund";
 const REQUIRE = "x-keyledger-require";
@@ -135,6 +136,8 @@ export class Transport {
 		}
 		else if ("error" in outcome && !isDeclined(outcome)) {
 			avoid(node, outcome.error.status === 0 ? SILENT_MS : REFUSED_MS);
+			if (outcome.error.cause instanceof Timeout)
+				noteTimeout(node);
 		}
 		return outcome;
 	}
@@ -148,12 +151,13 @@ export class Transport {
 					"content-type": "application/json", accept: LINES, ...credential, ...requirement,
 				};
 				const send = this.#options.fetch ?? globalThis.fetch;
-				post(send, { url: `${url}${VERIFY}:batch`, headers, body }, batch);
+				post(send, { url: `${url}${VERIFY}:batch`, headers, body }, !!node.avoidsHttp2, batch);
 			},
 		});
-		return {
+		const node = {
 			url, avoidedUntil: 0, batcher: batcher({ [REQUIRE]: "current" }), staleBatcher: batcher(),
 		};
+		return node;
 	}
 	#mayBatch(url) {
 		const { batch, fetch: own } = this.#options;
@@ -206,12 +210,19 @@ export class Transport {
 			throw signal.reason;
 		const controller = new AbortController();
 		const abort = () => controller.abort();
-		const timer = setTimeout(abort, Math.min(timeout, 2 ** 31 - 1));
+		const cancel = afterTimeout(timeout, abort);
 		signal?.addEventListener("abort", abort);
 		let consuming = false;
 		try {
 			const send = this.#options.fetch ?? fetch;
-			const response = await send(node.url + call.target, { ...init, signal: controller.signal });
+			init.signal = controller.signal;
+			if (node.avoidsHttp2)
+				Object.assign(init, withoutHttp2(send));
+			const url = node.url + call.target;
+			const isPlain = call.isCheck && !call.headers && !consume && this.#options.batch !== false;
+			const response = await (isPlain && isUnwatchedNodeFetch(send)
+				? directFetch(send, url, init)
+				: send(url, init));
 			if (typeof response?.ok !== "boolean") {
 				return { error: new KeyledgerError(0, { detail: "fetch must return a Response" }) };
 			}
@@ -229,11 +240,10 @@ export class Transport {
 			throwIfAborted(node, signal);
 			if (consuming || isBug(cause))
 				throw cause;
-			const timedOut = controller.signal.aborted;
-			return { error: networkError(timedOut ? new Error(`timed out after ${timeout} ms`) : cause) };
+			return { error: networkError(controller.signal.aborted ? new Timeout(timeout) : cause) };
 		}
 		finally {
-			clearTimeout(timer);
+			cancel();
 			signal?.removeEventListener("abort", abort);
 		}
 	}
@@ -281,8 +291,10 @@ function outcomeOf({ status, headers, body }, node, signal) {
 	return refusal(status, { get }, body);
 }
 function throwIfAborted(node, signal) {
-	if (signal?.reason?.name === "TimeoutError")
+	if (signal?.reason?.name === "TimeoutError") {
 		avoid(node, SILENT_MS);
+		noteTimeout(node);
+	}
 	if (signal?.aborted)
 		throw signal.reason;
 }

@@ -17,6 +17,10 @@ export declare class Visit {
 	headers: Record<string, string> | undefined;
 	/** Whether the latest guard has denied the request, or failed. */
 	isDenied: boolean;
+	/** Whether the client's hang-up has cancelled the handler, whose status is then no failure. */
+	isAbandoned: boolean;
+	/** Keeps a worker running until the promise has settled. */
+	outlast: ((refunds: Promise<unknown>) => void) | undefined;
 	/** Settles when no refund is left to send. Never rejects. */
 	refunds: Promise<unknown> | undefined;
 	/** A request that has to pay again still has its token where the `earlier` visit found it. */
@@ -34,6 +38,8 @@ export declare class Visit {
 	addPayment(payment: Payment): void;
 	/** For a check that spent units. It may also have outlasted the response. */
 	addReceipt(client: Keyledger, receipt: string | undefined, failed: Failed): void;
+	/** Refunds the checks so far, and any later ones, whatever the status is. */
+	refundNow(): void;
 	/** Only the first call counts. Without a status, nothing is refunded. */
 	end(status: number | undefined): void;
 }

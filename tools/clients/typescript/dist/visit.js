@@ -8,10 +8,14 @@ export class Visit {
 	headers;
 	places;
 	isDenied = false;
+	isAbandoned = false;
+	outlast;
 	refunds;
 	#admitted;
 	#payments;
 	#rules;
+	#senders;
+	#isRefundAsked = false;
 	#hasEnded = false;
 	#status;
 	#ending;
@@ -62,16 +66,27 @@ export class Visit {
 	}
 	addReceipt(client, receipt, failed) {
 		const checkedAt = performance.now();
-		const settle = async () => {
-			if (!(await this.#isRefundDue()))
-				return;
+		const attempts = async () => {
 			if (!receipt)
 				throw new Error(NO_RECEIPT);
 			await refund(client, receipt, checkedAt);
 		};
-		this.refunds = Promise.all([this.refunds, settle().catch(failed)]);
+		let sending;
+		const send = () => (sending ??= attempts().catch(failed));
+		(this.#senders ??= []).push(send);
+		const settled = this.#isRefundDue().then((isDue) => (isDue ? send() : undefined));
+		this.refunds = Promise.all([this.refunds, settled]);
 		if (this.#hasEnded)
 			notePending(client, this.refunds);
+	}
+	refundNow() {
+		this.#isRefundAsked = true;
+		if (!this.#senders)
+			return;
+		const refunds = Promise.all(this.#senders.map((send) => send()));
+		for (const { client } of this.#payments)
+			notePending(client, refunds);
+		this.outlast?.(refunds);
 	}
 	end(status) {
 		if (this.#hasEnded)
@@ -86,11 +101,15 @@ export class Visit {
 	async #isRefundDue() {
 		if (!this.#hasEnded)
 			await (this.#ending ??= new Promise((end) => (this.#announceEnd = end)));
+		if (this.#isRefundAsked)
+			return true;
 		const status = this.#status;
 		if (!status)
 			return false;
 		if (this.isDenied && status >= 300)
 			return true;
+		if (this.isAbandoned)
+			return false;
 		return (await Promise.all(this.#rules.map((rule) => rule(status)))).includes(true);
 	}
 }

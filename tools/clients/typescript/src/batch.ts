@@ -1,5 +1,6 @@
 // One request to /v1/verify:batch: settles each check when its line arrives, or it is given up.
-import type { Receiver } from "./post.js";
+import { afterTimeout, Timeout } from "./deadline.js";
+import type { Receiver, ResponseHeaders } from "./post.js";
 
 export const LINES = "application/x-ndjson";
 
@@ -30,6 +31,7 @@ export class Batch implements Receiver {
   readonly #givenUp = new Set<Pending>();
   readonly #cleanups: (() => void)[] = [];
   readonly #report: (worked: boolean) => void;
+  readonly #isTrusted: boolean;
   #waiting: number;
   #abort: (() => void) | undefined;
   #unfinishedLine: Uint8Array | undefined;
@@ -37,8 +39,12 @@ export class Batch implements Receiver {
   #hasTimedOut = false;
   #isOver = false;
 
-  /** `report` learns whether batches get through, unless the checks are cancelled before that. */
-  constructor(checks: Pending[], report: (worked: boolean) => void) {
+  /**
+   * `isTrusted` says that the node has answered its latest batch. `report` learns whether this one
+   * gets through, unless the checks are cancelled before that.
+   */
+  constructor(checks: Pending[], isTrusted: boolean, report: (worked: boolean) => void) {
+    this.#isTrusted = isTrusted;
     this.#unanswered = checks;
     this.#waiting = checks.length;
     this.#report = report;
@@ -48,8 +54,7 @@ export class Batch implements Receiver {
       if (signal) this.#watch(signal, index);
     });
     for (const timeout of timeouts) {
-      const timer = setTimeout(() => this.#expire(timeout), Math.min(timeout, 2 ** 31 - 1));
-      this.#cleanups.push(() => clearTimeout(timer));
+      this.#cleanups.push(afterTimeout(timeout, () => this.#expire(timeout)));
     }
   }
 
@@ -58,8 +63,9 @@ export class Batch implements Receiver {
     else this.#abort = abort;
   }
 
-  onHead(status: number, contentType: string): void {
-    this.#hasResponse = status === 200 && contentType.split(";")[0]!.trim().toLowerCase() === LINES;
+  onHead(status: number, headers: ResponseHeaders): void {
+    const mediaType = headers.get("content-type")?.split(";")[0]!.trim().toLowerCase();
+    this.#hasResponse = status === 200 && mediaType === LINES;
     if (!this.#hasResponse) this.#fail();
   }
 
@@ -88,7 +94,12 @@ export class Batch implements Receiver {
   // A program's fetch may trip over a batch or its response, and still work for single checks. So
   // only an evident network failure counts as an attempt; otherwise the single check decides.
   onError(cause: unknown): void {
-    this.#fail(isNetworkFailure(cause) ? { status: 0, body: cause } : undefined);
+    this.#fail(isNetworkFailure(cause) ? this.#failedAttempt(cause) : undefined);
+  }
+
+  // A proxy may drop batches and pass single checks. That must not look like an outage.
+  #failedAttempt(cause: unknown): Result | undefined {
+    return this.#isTrusted || this.#hasResponse ? { status: 0, body: cause } : undefined;
   }
 
   #read(text: string): void {
@@ -104,7 +115,7 @@ export class Batch implements Receiver {
 
   #watch(signal: AbortSignal, index: number): void {
     const cancel = () => {
-      if (!this.#giveUp(this.#unanswered[index], signal.reason)) return;
+      if (!this.#giveUp(this.#unanswered[index], { status: 0, body: signal.reason })) return;
       // The caller's deadline may always come before the timeout.
       if (signal.reason?.name === "TimeoutError") this.#hasTimedOut = true;
       this.#closeIfUnwanted();
@@ -114,19 +125,19 @@ export class Batch implements Receiver {
   }
 
   #expire(timeout: number): void {
-    const cause = new Error(`timed out after ${timeout} ms`);
+    const result = this.#failedAttempt(new Timeout(timeout));
     for (const check of this.#unanswered) {
-      if (check && Object.is(check.timeout, timeout)) this.#giveUp(check, cause);
+      if (check && Object.is(check.timeout, timeout)) this.#giveUp(check, result);
     }
     this.#hasTimedOut = true;
     this.#closeIfUnwanted();
   }
 
-  #giveUp(check: Pending | undefined, cause: unknown): boolean {
+  #giveUp(check: Pending | undefined, result: Result | undefined): boolean {
     if (!check || this.#givenUp.has(check)) return false;
     this.#givenUp.add(check);
     this.#waiting--;
-    check.settle({ status: 0, body: cause });
+    check.settle(result);
     return true;
   }
 

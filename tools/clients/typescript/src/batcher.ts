@@ -42,6 +42,7 @@ export class Batcher {
   #checksMax = 0;
   #pausedUntil = 0;
   #nextPause = FIRST_PAUSE_MS;
+  #hasWorked = false;
 
   constructor(sender: Sender) {
     this.#sender = sender;
@@ -107,11 +108,12 @@ export class Batcher {
       return `{"idempotencyKey":${key},${trace}${billingOf(check)}${check.body!.slice(1)}`;
     });
     const body = `{"checks":[${items.join(",")}]}`;
-    this.#sender.send(body, new Batch(batch, (worked) => this.#note(worked)));
+    this.#sender.send(body, new Batch(batch, this.#hasWorked, (worked) => this.#note(worked)));
   }
 
   // Batches that were in flight together count as one failure.
   #note(worked: boolean): void {
+    this.#hasWorked = worked;
     if (worked) {
       this.#nextPause = FIRST_PAUSE_MS;
     } else if (!this.#isPaused()) {

@@ -7,6 +7,7 @@ import type { Incoming } from "./incoming.js";
 import { addressOf, isPreflight, originOf } from "./incoming.js";
 import { refundReporter, REPORT_INTERVAL_MS, ruleOf } from "./refund-policy.js";
 import type { VerifyAllowed } from "./schema.js";
+import { Slots } from "./slots.js";
 import type { TokenPlace } from "./token-places.js";
 import { bounded, TokenPlaces } from "./token-places.js";
 import type { Visit } from "./visit.js";
@@ -29,7 +30,8 @@ export interface GuardOptions<R> extends Check {
   /**
    * The statuses of responses whose check is refunded, such as `(status) => status >= 500`. With
    * several guards, set it on the first: the checks of earlier guards can't be refunded. A later
-   * guard's denial or failure is always refunded. The client needs a `token`.
+   * guard's denial or failure is always refunded. The client needs a `token`. An empty list is
+   * enough for `refundRequest`.
    */
   refundOn?: readonly number[] | ((status: number) => boolean | Promise<boolean>) | undefined;
   /** How many reverse proxies append to `X-Forwarded-For`. Next.js isn't one. Default: 0. */
@@ -149,6 +151,7 @@ export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
 
   async function decide(request: R, incoming: Incoming, visit: Visit): Promise<Decision> {
     try {
+      Slots.setLatestVisit(request as object, visit);
       if (rule) visit.addRule(rule, (cause) => reportRefund(cause, request));
       if (tokenFrom) visit.places = ownPlaces;
       const places = findToken ? ownPlaces : visit.places ?? ownPlaces;

@@ -26,7 +26,10 @@ export class KeyledgerError extends Error {
   }
 }
 
-/** No response, or 408, 502, 503 or 504, after all retries. A change may have been made. */
+/**
+ * No response, or 408, 502 to 504, 520 to 524 or 530, after all retries. A change may have been
+ * made.
+ */
 export class UnavailableError extends KeyledgerError {
   override name = "UnavailableError";
   /** Repeat the call with this `idempotencyKey`, and the change is made at most once. */

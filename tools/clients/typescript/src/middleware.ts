@@ -3,6 +3,7 @@ import type { Keyledger } from "./client.js";
 import type { Decision, GuardOptions } from "./decide.js";
 import { decider, setHeaders } from "./decide.js";
 import type { Incoming } from "./incoming.js";
+import { isBun } from "./runtime.js";
 import type { VerifyAllowed } from "./schema.js";
 import { Slots } from "./slots.js";
 import { Visit } from "./visit.js";
@@ -48,6 +49,20 @@ export function keyOf(request: object): VerifyAllowed | null {
   return Slots.key(request);
 }
 
+/**
+ * Refunds the checks of a request (in Hono, of a context), as when a stream fails after its 200.
+ * That happens in the background, and only once. Returns false if none of the request's guards has
+ * `refundOn`, which may be an empty list.
+ */
+export function refundRequest(request: object): boolean {
+  // A handler may have a framework's wrapper of the object that the guard saw.
+  const { raw, req } = Object(request) as { raw?: unknown; req?: { raw?: unknown } };
+  const visit = Slots.latestVisit(request) ?? Slots.latestVisit(raw ?? req?.raw);
+  if (!visit?.wantsReceipts) return false;
+  visit.refundNow();
+  return true;
+}
+
 /** Wraps a Fetch-style handler (Workers, Next.js, Bun, Deno). Further arguments are passed on. */
 export function guard<R extends Request = Request, Rest extends unknown[] = []>(
   client: Keyledger,
@@ -64,6 +79,7 @@ export function guard<R extends Request = Request, Rest extends unknown[] = []>(
     try {
       const decision = await decide(request, fromFetch(request, rest[0]), visit);
       isLent = decision.allowed && lend(request, visit);
+      if (visit.refunds) visit.outlast = (refunds) => outlast(refunds, () => rest);
       const response = decision.allowed
         ? withLimits(await handler(request, decision.key, ...rest), decision.headers, visit)
         : new Response(decision.body, decision);
@@ -71,21 +87,32 @@ export function guard<R extends Request = Request, Rest extends unknown[] = []>(
       return response;
     } finally {
       if (isLent) takeBack(request, visit);
-      if (isOutermost) visit.end(status);
-      if (visit.refunds) outlast(visit.refunds, () => rest);
+      if (isOutermost) endFetchVisit(visit, request, status);
+      if (visit.refunds) visit.outlast?.(visit.refunds);
     }
   };
+}
+
+// A handler that passes the request's signal on, as a proxy does, fails when the client hangs up.
+// If that were refunded, any client could get its work for free. A deadline is no hang-up.
+function endFetchVisit(visit: Visit, request: Request, status: number | undefined): void {
+  // Some runtimes create the signal only on demand, at a cost.
+  const signal = visit.refunds && status! >= 400 ? request.signal : undefined;
+  visit.isAbandoned = Boolean(signal?.aborted) && signal!.reason?.name !== "TimeoutError";
+  visit.end(status);
 }
 
 function withLimits(response: Response, headers: Record<string, string>, visit: Visit): Response {
   const names = Object.keys(headers);
   // A WebSocket upgrade can't be copied, and Bun's has no response at all.
   if (names.length === 0 || !(response?.status >= 200)) return response;
-  // The headers of a fetched response or a redirect are immutable.
-  const copy = new Response(response.body, response);
+  // Bun chooses a missing Content-Type when it sends the body. In a copy, that is only a stream.
+  const isUntyped = isBun && response.status !== 204 && !response.headers.has("content-type");
+  // Elsewhere, the headers of a fetched response or a redirect are immutable.
+  const own = isUntyped ? response : new Response(response.body, response);
   // A response that the handler has fetched may state the limits of an upstream service.
-  for (const name of names) copy.headers.set(name, visit.headers![name]!);
-  return copy;
+  for (const name of names) own.headers.set(name, visit.headers![name]!);
+  return own;
 }
 
 /** Middleware for Express and Connect. */
@@ -94,8 +121,12 @@ export function expressGuard<R extends NodeRequest>(client: Keyledger, options: 
   return (request: R, response: NodeResponse, next: (error?: unknown) => void): void => {
     const visit = nodeVisit(request, response);
     if (options.refundOn) watchResponse(response, visit);
+    const outgoing = response as { writableEnded?: boolean };
+    const hadEnded = outgoing.writableEnded;
     decide(request, fromNode(request), visit)
       .then((decision) => {
+        // Other middleware, such as a timeout, has answered during the check.
+        if (outgoing.writableEnded && !hadEnded) return;
         const own = (name: string) => response.getHeader?.(name);
         setHeaders(decision, own, (name, value) => response.setHeader(name, value));
         if (decision.allowed) {
@@ -153,21 +184,25 @@ export function honoGuard<C extends HonoContextLike>(client: Keyledger, options:
     let status: number | undefined = 500;
     try {
       const decision = await decide(context, fromFetch(raw, context.env), visit);
+      if (visit.refunds) {
+        visit.outlast = (refunds) => outlast(refunds, () => [context.executionCtx]);
+      }
       if (!decision.allowed) {
         status = decision.status;
         return honoDenial(context, decision);
       }
       Slots.setKey(context, decision.key);
       isLent = lend(raw, visit);
+      Slots.setLatestVisit(raw, visit);
       await next();
       for (const name of Object.keys(decision.headers)) context.header(name, visit.headers![name]!);
       status = context.finalized === false ? undefined : context.res?.status;
     } finally {
       if (isLent) takeBack(raw, visit);
-      if (isOutermost && status !== undefined) visit.end(status);
+      if (isOutermost && status !== undefined) endFetchVisit(visit, raw, status);
       // Middleware that calls guards one after the other has no response yet: the last one sees it.
       else if (isOutermost) visit.isWatched = false;
-      if (visit.refunds) outlast(visit.refunds, () => [context.executionCtx]);
+      if (visit.refunds) visit.outlast?.(visit.refunds);
     }
   };
 }

@@ -1,12 +1,15 @@
 // Finds a current node after a stale one has declined a check. Trying the check itself at each
 // node would cost every check a timeout for each node that hangs.
 import { isNetworkFailure } from "./batch.js";
+import { afterTimeout } from "./deadline.js";
 import type { Fetch } from "./post.js";
+import { withoutHttp2 } from "./runtime.js";
 
 // How long other nodes are preferred after a failure. A silent node costs more to ask again.
 export const REFUSED_MS = 5000;
 export const SILENT_MS = 30_000;
-export const UNAVAILABLE = [408, 502, 503, 504];
+// Cloudflare has statuses of its own for an origin that it can't reach.
+export const UNAVAILABLE = [408, 502, 503, 504, 520, 521, 522, 523, 524, 530];
 
 /** One request to /readyz, which concurrent checks share. */
 interface Probe {
@@ -23,6 +26,12 @@ export interface Probed {
   probe?: Probe;
   /** When its latest probe failed, if that took long, and it hasn't answered since. */
   silentAt?: number;
+  /** Whether a request to it has ever timed out over TLS. */
+  avoidsHttp2?: boolean;
+}
+
+export function noteTimeout(node: Probed): void {
+  node.avoidsHttp2 = node.url.startsWith("https:");
 }
 
 export function avoid(node: Probed, milliseconds: number): void {
@@ -74,19 +83,21 @@ function probeOf(node: Probed, send: Fetch, timeout: number): Probe {
   return (node.probe = probe);
 }
 
-async function stateOf({ url }: Probed, send: Fetch, timeout: number): Promise<Probe["state"]> {
+async function stateOf(node: Probed, send: Fetch, timeout: number): Promise<Probe["state"]> {
   const controller = new AbortController();
   const { signal } = controller;
-  const timer = setTimeout(() => controller.abort(), timeout);
+  const cancel = afterTimeout(timeout, () => controller.abort());
   try {
     const init: RequestInit = { method: "GET", headers: new Headers(), redirect: "manual", signal };
-    const response = await send(`${url}/readyz?require=current`, init);
+    const detour = node.avoidsHttp2 && withoutHttp2(send);
+    const response = await send(`${node.url}/readyz?require=current`, { ...init, ...detour });
     await response.arrayBuffer();
     return response.ok ? "current" : UNAVAILABLE.includes(response.status) ? "failed" : "unknown";
   } catch (cause) {
+    if (signal.aborted) noteTimeout(node);
     return signal.aborted || isNetworkFailure(cause) ? "failed" : "unknown";
   } finally {
-    clearTimeout(timer);
+    cancel();
   }
 }
 

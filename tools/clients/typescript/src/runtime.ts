@@ -1,17 +1,26 @@
-// What batches and refunds need from Node, Bun or Deno. Nothing is imported, so the library runs
+// What checks and refunds need from Node, Bun or Deno. Nothing is imported, so the library runs
 // anywhere.
 
 export interface Dispatcher {
   dispatch(request: object, handler: object): unknown;
 }
 
+/** What Node and Deno add to the options of fetch. */
+export interface Detour {
+  dispatcher?: Dispatcher;
+  client?: unknown;
+}
+
 interface Host {
-  process?: { versions?: { node?: string; undici?: string; bun?: string; deno?: string } };
+  process?: {
+    versions?: { node?: string; undici?: string; bun?: string; deno?: string };
+    getBuiltinModule?(name: "diagnostics_channel"): { hasSubscribers(name: string): boolean };
+  };
   Buffer?: { byteLength(text: string): number };
   setImmediate?: (callback: () => void) => unknown;
   WebSocketPair?: unknown;
   EdgeRuntime?: unknown;
-  Deno?: { unrefTimer?(timer: unknown): void };
+  Deno?: { unrefTimer?(timer: unknown): void; createHttpClient?(options: object): unknown };
   [slot: symbol]: Dispatcher | undefined;
 }
 
@@ -19,6 +28,7 @@ const host = globalThis as unknown as Host;
 const versions = host.process?.versions;
 // Workers imitate Node, but their requests can't share I/O.
 export const isWorker = Boolean(host.WebSocketPair || host.EdgeRuntime);
+export const isBun = Boolean(versions?.bun);
 const isServer = Boolean(versions?.node && host.Buffer && !isWorker);
 // Taken early, because a test's fake timers would never call back.
 const { setImmediate } = host;
@@ -79,7 +89,7 @@ const isPlainAgent = remembered((agent: any) => {
 // In Bun, bound functions and spies are native code too.
 const isBunOrDenoFetch = remembered((send: any) => {
   if (send?.name !== "fetch" || "mock" in send) return false;
-  if (versions?.bun) return /^function fetch\(\) {\s*\[native code]/.test(sourceOf(send));
+  if (isBun) return /^function fetch\(\) {\s*\[native code]/.test(sourceOf(send));
   return Boolean(versions?.deno) && sourceOf(send).includes("lazyFetch().fetch(");
 });
 
@@ -88,6 +98,34 @@ export function isStockFetch(send: unknown): boolean {
   const agent = dispatcherOf(send);
   if (!agent) return isBunOrDenoFetch(send);
   return isStockDispatch(agent.dispatch) && isPlainAgent(agent);
+}
+
+// Tracers watch Node's fetch through these. Before Node 20.16, only an import could tell.
+const TRACERS_CHANNELS = ["request:create", "request:headers", "client:sendHeaders"]
+  .map((name) => `undici:${name}`);
+
+/** Whether `send` is Node's own fetch, and nothing would notice a request that bypasses it. */
+export function isUnwatchedNodeFetch(send: unknown): boolean {
+  if (!dispatcherOf(send) || !isStockFetch(send)) return false;
+  const channels = host.process?.getBuiltinModule?.("diagnostics_channel");
+  return channels !== undefined && !TRACERS_CHANNELS.some((name) => channels.hasSubscribers(name));
+}
+
+let denoClient: unknown;
+
+/**
+ * The options that keep the runtime's own fetch to HTTP/1.1, where an attempt that is given up
+ * closes its connection. Over HTTP/2 it ends only its stream, and a dead connection stays in use.
+ */
+export function withoutHttp2(send: unknown): Detour | undefined {
+  const agent = dispatcherOf(send);
+  if (agent && UNDICI_MAJOR >= 8 && isStockFetch(send)) {
+    const dispatch = (request: object, handler: object) =>
+      agent.dispatch({ ...request, allowH2: false }, handler);
+    return { dispatcher: { dispatch } };
+  }
+  if (!host.Deno?.createHttpClient || !isStockFetch(send)) return undefined;
+  return { client: (denoClient ??= host.Deno.createHttpClient({ http2: false })) };
 }
 
 // Each check asks these questions, nearly always about the same value.

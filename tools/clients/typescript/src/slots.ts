@@ -13,6 +13,8 @@ class Existing {
 export class Slots extends Existing {
   #key: VerifyAllowed | null = null;
   #visit: Visit | undefined;
+  // Unlike the visit of a Request, this stays after the handler has returned its stream.
+  #latestVisit: Visit | undefined;
 
   static key(request: object): VerifyAllowed | null {
     return Object(request) === request && #key in request ? request.#key : null;
@@ -28,5 +30,14 @@ export class Slots extends Existing {
 
   static setVisit(request: object, visit: Visit | undefined): void {
     (#visit in request ? request : new Slots(request)).#visit = visit;
+  }
+
+  static latestVisit(request: unknown): Visit | undefined {
+    const target = Object(request) as object;
+    return #latestVisit in target ? target.#latestVisit : undefined;
+  }
+
+  static setLatestVisit(request: object, visit: Visit): void {
+    (#latestVisit in request ? request : new Slots(request)).#latestVisit = visit;
   }
 }

@@ -4,12 +4,15 @@ import { LINES } from "./batch.js";
 import type { Check } from "./batcher.js";
 import { Batcher } from "./batcher.js";
 import { checkCallbacks, isBug } from "./callbacks.js";
+import { afterTimeout, Timeout } from "./deadline.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import { isSentByNodeFetch } from "./node.js";
-import { post } from "./post.js";
+import { directFetch, post } from "./post.js";
 import type { Probed } from "./probe.js";
-import { REFUSED_MS, SILENT_MS, UNAVAILABLE, avoid, candidates, pause, skip } from "./probe.js";
-import { isBrowser, isStockFetch, uniqueId } from "./runtime.js";
+import {
+  REFUSED_MS, SILENT_MS, UNAVAILABLE, avoid, candidates, noteTimeout, pause, skip,
+} from "./probe.js";
+import { isBrowser, isStockFetch, isUnwatchedNodeFetch, uniqueId, withoutHttp2 } from "./runtime.js";
 import type { Problem } from "./schema.js";
 
 export interface ClientOptions {
@@ -217,6 +220,7 @@ export class Transport {
       node.probe = undefined;
     } else if ("error" in outcome && !isDeclined(outcome)) {
       avoid(node, outcome.error.status === 0 ? SILENT_MS : REFUSED_MS);
+      if (outcome.error.cause instanceof Timeout) noteTimeout(node);
     }
     return outcome;
   }
@@ -231,12 +235,13 @@ export class Transport {
           "content-type": "application/json", accept: LINES, ...credential, ...requirement,
         };
         const send = this.#options.fetch ?? globalThis.fetch;
-        post(send, { url: `${url}${VERIFY}:batch`, headers, body }, batch);
+        post(send, { url: `${url}${VERIFY}:batch`, headers, body }, !!node.avoidsHttp2, batch);
       },
     });
-    return {
+    const node: Node = {
       url, avoidedUntil: 0, batcher: batcher({ [REQUIRE]: "current" }), staleBatcher: batcher(),
     };
+    return node;
   }
 
   // The program's code may take a credential or a tenant from the caller's asynchronous context,
@@ -289,13 +294,18 @@ export class Transport {
     if (signal?.aborted) throw signal.reason;
     const controller = new AbortController();
     const abort = () => controller.abort();
-    // A longer delay overflows, and the timer would fire at once.
-    const timer = setTimeout(abort, Math.min(timeout, 2 ** 31 - 1));
+    const cancel = afterTimeout(timeout, abort);
     signal?.addEventListener("abort", abort);
     let consuming = false;
     try {
       const send = this.#options.fetch ?? fetch;
-      const response = await send(node.url + call.target, { ...init, signal: controller.signal });
+      init.signal = controller.signal;
+      if (node.avoidsHttp2) Object.assign(init, withoutHttp2(send));
+      const url = node.url + call.target;
+      const isPlain = call.isCheck && !call.headers && !consume && this.#options.batch !== false;
+      const response = await (isPlain && isUnwatchedNodeFetch(send)
+        ? directFetch(send, url, init)
+        : send(url, init));
       if (typeof response?.ok !== "boolean") {
         return { error: new KeyledgerError(0, { detail: "fetch must return a Response" }) };
       }
@@ -311,10 +321,9 @@ export class Transport {
       throwIfAborted(node, signal);
       // A bug in the application's `fetch` must not look like an outage, which may fail open.
       if (consuming || isBug(cause)) throw cause;
-      const timedOut = controller.signal.aborted;
-      return { error: networkError(timedOut ? new Error(`timed out after ${timeout} ms`) : cause) };
+      return { error: networkError(controller.signal.aborted ? new Timeout(timeout) : cause) };
     } finally {
-      clearTimeout(timer);
+      cancel();
       signal?.removeEventListener("abort", abort);
     }
   }
@@ -367,7 +376,10 @@ function outcomeOf({ status, headers, body }: Result, node: Node, signal?: Abort
 
 function throwIfAborted(node: Node, signal: AbortSignal | undefined): void {
   // The caller's deadline may always come before the timeout.
-  if (signal?.reason?.name === "TimeoutError") avoid(node, SILENT_MS);
+  if (signal?.reason?.name === "TimeoutError") {
+    avoid(node, SILENT_MS);
+    noteTimeout(node);
+  }
   if (signal?.aborted) throw signal.reason;
 }
 

@@ -29,11 +29,18 @@ export class Visit {
   places: TokenPlaces | undefined;
   /** Whether the latest guard has denied the request, or failed. */
   isDenied = false;
+  /** Whether the client's hang-up has cancelled the handler, whose status is then no failure. */
+  isAbandoned = false;
+  /** Keeps a worker running until the promise has settled. */
+  outlast: ((refunds: Promise<unknown>) => void) | undefined;
   /** Settles when no refund is left to send. Never rejects. */
   refunds: Promise<unknown> | undefined;
   #admitted: object[] | undefined;
   #payments: Payment[] | undefined;
   #rules: Rule[] | undefined;
+  /** One for each receipt. Each sends its refund at the first call, and never rejects. */
+  #senders: (() => Promise<void>)[] | undefined;
+  #isRefundAsked = false;
   #hasEnded = false;
   #status: number | undefined;
   #ending: Promise<void> | undefined;
@@ -95,13 +102,25 @@ export class Visit {
   /** For a check that spent units. It may also have outlasted the response. */
   addReceipt(client: Keyledger, receipt: string | undefined, failed: Failed): void {
     const checkedAt = performance.now();
-    const settle = async () => {
-      if (!(await this.#isRefundDue())) return;
+    const attempts = async () => {
       if (!receipt) throw new Error(NO_RECEIPT);
       await refund(client, receipt, checkedAt);
     };
-    this.refunds = Promise.all([this.refunds, settle().catch(failed)]);
+    let sending: Promise<void> | undefined;
+    const send = () => (sending ??= attempts().catch(failed));
+    (this.#senders ??= []).push(send);
+    const settled = this.#isRefundDue().then((isDue) => (isDue ? send() : undefined));
+    this.refunds = Promise.all([this.refunds, settled]);
     if (this.#hasEnded) notePending(client, this.refunds);
+  }
+
+  /** Refunds the checks so far, and any later ones, whatever the status is. */
+  refundNow(): void {
+    this.#isRefundAsked = true;
+    if (!this.#senders) return;
+    const refunds = Promise.all(this.#senders.map((send) => send()));
+    for (const { client } of this.#payments!) notePending(client, refunds);
+    this.outlast?.(refunds);
   }
 
   /** Only the first call counts. Without a status, nothing is refunded. */
@@ -116,10 +135,12 @@ export class Visit {
 
   async #isRefundDue(): Promise<boolean> {
     if (!this.#hasEnded) await (this.#ending ??= new Promise((end) => (this.#announceEnd = end)));
+    if (this.#isRefundAsked) return true;
     const status = this.#status;
     if (!status) return false;
     // Middleware may drop a denial, and serve the request after all.
     if (this.isDenied && status >= 300) return true;
+    if (this.isAbandoned) return false;
     return (await Promise.all(this.#rules!.map((rule) => rule(status)))).includes(true);
   }
 }

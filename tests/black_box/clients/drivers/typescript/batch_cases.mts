@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { execFile } from "node:child_process";
+import diagnostics from "node:diagnostics_channel";
 import { EventEmitter, once } from "node:events";
 import http from "node:http";
 import https from "node:https";
@@ -105,9 +106,12 @@ for (const [way, options] of Object.entries(WAYS)) {
   });
 
   test(`${way}: a check times out alone, and is retried with the same bytes`, async (context) => {
-    const { asked, check, holdBatch } = await offered(context, options);
-    const held = holdBatch();
+    const { asked, check, checkAll, holdBatch } = await offered(context, options);
+    context.mock.method(performance, "now", () => 0);
     context.mock.timers.enable({ apis: ["setTimeout"] });
+    await checkAll("a", "b"); // so that a failed batch is an attempt
+    asked.length = 0;
+    const held = holdBatch();
     const failing = check("failing", { timeout: 50, retries: 0 });
     const retried = check("retried", { timeout: 50 }), patient = check("patient");
     const batch = await held;
@@ -437,3 +441,37 @@ for (const [name, prelude, wanted] of [
     assert.deepEqual(routes(), [SINGLE, ...wanted]);
   });
 }
+
+test("checks that are yet to be sent when the loop stalls don't time out", async (context) => {
+  const timeout = 1000;
+  for (const tokens of [["lone"], ["a", "b"]]) {
+    const { asked, check, checkAll } = await offered(context);
+    await checkAll("c", "d"); // so that a failed batch would be an attempt
+    asked.length = 0;
+    const checks = Promise.all(tokens.map((token) => check(token, { timeout, retries: 0 })));
+    await new Promise(setImmediate);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1.2 * timeout);
+    assert.deepEqual(await checks, tokens);
+    assert.deepEqual(asked.flatMap((one) => one.tokens), tokens);
+  }
+});
+
+test("a lone check has the headers of fetch, and a tracer sees fetch itself", async (context) => {
+  const { asked, check, url } = await offered(context);
+  const traced: string[] = [];
+  const tracer = ({ request }: any) => traced.push(request.path);
+  await check("unwatched");
+  await new Keyledger({ url, fetch: wrapped }).verify("through fetch");
+  diagnostics.subscribe("undici:request:create", tracer);
+  context.after(() => diagnostics.unsubscribe("undici:request:create", tracer));
+  await check("watched");
+  const [direct, usual, watched] = asked.map(({ request }) => {
+    const { "idempotency-key": key, "content-length": _, ...headers } = request.headers;
+    assert.ok(key);
+    return headers;
+  });
+  assert.deepEqual([watched, traced], [usual, [SINGLE]]);
+  // Only fetch can decompress a response.
+  const { "accept-encoding": _, ...uncompressed } = usual;
+  assert.deepEqual(direct, process.getBuiltinModule === undefined ? usual : uncompressed);
+});

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { execFile } from "node:child_process";
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import http from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
@@ -13,7 +13,8 @@ import { getRequestListener } from "@hono/node-server";
 import express from "express";
 import fastify from "fastify";
 import { Hono } from "hono";
-import { expressGuard, fastifyGuard, guard, honoGuard, Keyledger } from "keyledger";
+import { proxy } from "hono/proxy";
+import { expressGuard, fastifyGuard, guard, honoGuard, Keyledger, refundRequest } from "keyledger";
 import type { GuardOptions, KeyledgerError } from "keyledger";
 
 type Options = Partial<GuardOptions<unknown>>;
@@ -488,4 +489,76 @@ test("the origin never has a query", async () => {
   }
   const origins = checks.map(({ body }) => body.origin);
   assert.deepEqual(origins, ["https://a.example", "https://a.example", null]);
+});
+
+test("a client that hangs up on Hono's proxy pays for the backend's work", async (context) => {
+  const { client, refunds } = ledger();
+  const events = new EventEmitter();
+  const [arrived, ended] = [once(events, "arrived"), once(events, "ended")];
+  const backend = await listening(context, () => events.emit("arrived"));
+  const app = new Hono();
+  app.use((_, next) => next().finally(() => events.emit("ended")), honoGuard(client, REFUNDING));
+  app.all("/", (c) => proxy(backend, { raw: c.req.raw }));
+  const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
+  const url = await listening(context, listener);
+  const request = http.get(url, { headers: KEY }).on("error", () => {});
+  await arrived;
+  request.destroy();
+  await ended;
+  assert.equal(await client.waitForRefunds(), true);
+  assert.deepEqual(refunds, []);
+});
+
+test("a deadline is no hang-up, and a handler's own refund outranks a hang-up", async () => {
+  const deadline = new DOMException("too slow", "TimeoutError");
+  for (const [reason, isAsked, wanted] of [
+    [undefined, false, []], [deadline, false, ["r1"]], [undefined, true, ["r1"]],
+  ] as const) {
+    const { client, refunds } = ledger();
+    const controller = new AbortController();
+    const handler = guard(client, REFUNDING, (request) => {
+      controller.abort(reason);
+      if (isAsked) refundRequest(request);
+      return failure();
+    });
+    await handler(new Request(requestTo(), { signal: controller.signal }));
+    await client.waitForRefunds();
+    assert.deepEqual(refunds, wanted);
+  }
+});
+
+test("a refund after the handler has returned reaches waitUntil, once", async () => {
+  const { client, refunds } = ledger();
+  const [request, unguarded, kept] = [requestTo(), requestTo(), [] as Promise<unknown>[]];
+  const worker = { waitUntil: (work: Promise<unknown>) => kept.push(work) };
+  const handler = (_: Request, __: unknown, ___: object) => new Response("begun");
+  await guard(client, { workspace, refundOn: [] }, handler)(request, worker);
+  await guard(client, { workspace }, handler)(unguarded, worker);
+  await Promise.all(kept.splice(0));
+  const results = [request, request, unguarded, {}].map(refundRequest);
+  assert.deepEqual(results, [true, true, false, false]);
+  await Promise.all(kept);
+  assert.deepEqual(refunds, ["r1"]);
+});
+
+test("Express: a response that ends during the check is left alone", async (context) => {
+  const { client, refunds } = ledger(undefined, { RateLimit: "limit=1" });
+  const reached: unknown[] = [];
+  const app = express();
+  app.use((_, response, next) => {
+    next();
+    response.status(500).end();
+  });
+  app.use(expressGuard(client, REFUNDING), () => reached.push("the handler"));
+  app.use((error: unknown, _: unknown, __: unknown, ___: unknown) => reached.push(error));
+  assert.equal(await statusAt(await listening(context, app)), 500);
+  await client.waitForRefunds();
+  assert.deepEqual([reached, refunds], [[], ["r1"]]);
+});
+
+test("the scheme Basic gets a warning", (context) => {
+  const warn = context.mock.method(console, "warn", () => {});
+  const tokenFrom = [{ header: "Authorization", scheme: "basic" }];
+  guard(ledger().client, { workspace, tokenFrom }, failure);
+  assert.match(warn.mock.calls[0].arguments[0], /doesn't decode Basic/);
 });
