@@ -360,7 +360,9 @@ class Parity(ClusterCase):
             root = {"Authorization": f"Bearer {self.cluster.token}"}
             request = raw_request(method, batched.first_key_path() + action, body, root)
             changing = self.send(self.leader, request)
-            eventually(lambda: metric(self.root, "keyledger_oldest_write_seconds") > 0, 5)
+            # If the followers froze in an earlier commit, the change waits before it is written.
+            signs = ("keyledger_oldest_write_seconds", "keyledger_commands_waiting")
+            eventually(lambda: any(metric(self.root, sign) > 0 for sign in signs), 5, "the change")
             asking = self.send_batch(client, node, batched, checks, choice.choice(FORMS))
         batched.told += zip(checks, results_of(asking.answer(), len(checks)), strict=True)
         self.assertEqual(changing.answer().status, 200)
