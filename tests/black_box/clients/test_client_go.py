@@ -16,6 +16,7 @@ from harness.program import ROOT
 from clients import client_cases
 from clients.client_driver import Driver, code_blocks, repository_of, run
 from clients.client_lease_cases import LeaseCases
+from clients.client_life_cases import LifeCases, ShutdownCases
 from clients.client_stack_cases import StackClientCases
 from clients.client_transport_cases import TransportCases
 
@@ -116,6 +117,7 @@ class Go(
     readme = ROOT / FOLDER / "README.md"
     language = "go"
     adds_applications = False  # a new process is cheap
+    hang_up_cancels = True
 
     @classmethod
     @functools.cache
@@ -157,6 +159,12 @@ class Go(
     def test_a_cancelled_request_never_fails_open(self):
         driver = self.driver(onUnavailable="allow")
         self.assertEqual(driver.visit("nonsense", {"X-Test-Cancel": "1"}).status, 503)
+
+
+class GoLife(LifeCases, ShutdownCases, LedgerCase):
+    adds_applications = Go.adds_applications
+    driver_command = Go.driver_command
+    hang_up_cancels = Go.hang_up_cancels
 
 
 class GoLeases(LeaseCases, LedgerCase):

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"runtime"
 	"strings"
@@ -26,6 +25,9 @@ type batch struct {
 	batcher *batcher
 	client  Client
 	url     string
+	// The route is known to work: the node had answered its latest batch when this one was sealed,
+	// or it has sent a line of this one.
+	isTrusted bool
 
 	// The batcher's mutex guards the rest.
 	questions  []*question // once it is sealed, in the order of the request
@@ -45,11 +47,8 @@ func (b *batch) run() {
 		b.failAll(func(*question) error { return errSendSingly })
 	}()
 	b.gather()
-	// The checks began at nearly the same time, so one timer serves them all.
-	ctx, cancel := context.WithTimeout(context.Background(), b.client.Timeout)
-	defer cancel()
-	if body := b.seal(cancel); body != nil {
-		b.send(ctx, body)
+	if err := b.send(); err != nil {
+		b.failAll(func(q *question) error { return transportError(q.ctx, err) })
 	}
 }
 
@@ -94,6 +93,7 @@ func (b *batch) seal(hangUp context.CancelFunc) []byte {
 		}
 	}
 	b.questions, b.unanswered, b.hangUp = sent, len(sent), hangUp
+	b.isTrusted = b.batcher.isAnswering
 	if len(sent) == 0 {
 		return nil
 	}
@@ -110,70 +110,63 @@ func appendItem(out []byte, q *question) []byte {
 	return append(append(out, ','), q.body[1:]...)
 }
 
-// send leaves the checks waiting if the batch is refused as a whole.
-func (b *batch) send(ctx context.Context, body []byte) {
-	response, err := b.post(ctx, body)
+// send returns an error only if that counts as an attempt of the checks that still wait. Otherwise
+// they are sent singly: a proxy may refuse or drop batches alone, and that is no outage.
+func (b *batch) send() error {
+	// The checks began at nearly the same time, so one timer serves them all.
+	a := b.client.begin(context.Background(), b.batcher.node)
+	defer a.end()
+	if b.client.Batch == nil {
+		a.batch = b
+	}
+	body := b.seal(a.cancel)
+	if body == nil {
+		return nil
+	}
+	response, err := b.post(a, body)
 	if err != nil {
-		if ctx.Err() != context.Canceled || b.hasMissedDeadline() {
-			b.batcher.noteFailure(time.Now())
-		}
-		b.failAttempts(ctx, err)
-		return
+		return b.fail(a, err)
 	}
 	defer response.Body.Close()
 	mediaType, _, _ := strings.Cut(response.Header.Get("Content-Type"), ";")
 	hasLines := strings.EqualFold(strings.TrimSpace(mediaType), linesType)
 	if response.StatusCode != http.StatusOK || !hasLines {
 		b.batcher.noteFailure(time.Now())
-		return
+		return nil
 	}
 	unreadable, err := b.readLines(response)
 	switch {
 	case unreadable != nil:
 		b.batcher.noteFailure(time.Now())
 		b.failAll(func(*question) error { return unreadableError(unreadable) })
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		b.batcher.noteFailure(time.Now())
+		return err // the node has run the checks of a response that was cut
 	case err != nil:
-		if ctx.Err() == nil { // a slow check says nothing against batches
-			b.batcher.noteFailure(time.Now())
-		}
-		// The node has run the checks of a response that was cut, so that was an attempt.
-		if errors.Is(err, io.ErrUnexpectedEOF) {
-			b.failAll(func(q *question) error { return transportError(q.ctx, err) })
-		}
-		b.failAttempts(ctx, err)
+		return b.fail(a, err)
 	default:
 		b.batcher.noteSuccess()
 	}
+	return nil
 }
 
-// failAttempts leaves the checks waiting if the error may be the program's own. Its transport may
-// know only the path or the JSON of a single check, and that must not pass for an outage.
-func (b *batch) failAttempts(ctx context.Context, err error) {
-	if ctx.Err() != nil || hasPlainTransport(b.client.HTTP) || isNetworkError(err) {
-		b.failAll(func(q *question) error { return transportError(q.ctx, err) })
+// fail notes that the request has failed, and returns what send should.
+func (b *batch) fail(a *attempt, err error) error {
+	b.batcher.mutex.Lock()
+	isCancelled := a.Err() == context.Canceled && !b.isOverdue
+	hasSlowCheck := a.Err() != nil && b.unanswered < len(b.questions)
+	b.batcher.mutex.Unlock()
+	if !isCancelled && !hasSlowCheck { // these say nothing against batches
+		b.batcher.noteFailure(time.Now())
 	}
-}
-
-func hasPlainTransport(client *http.Client) bool {
-	transport := client.Transport
-	if transport == nil {
-		transport = http.DefaultTransport
+	if !b.isTrusted {
+		return nil
 	}
-	_, isPlain := transport.(*http.Transport)
-	return isPlain
+	return err
 }
 
-// isNetworkError includes timeouts, but not io.EOF, which a JSON decoder returns too. It can't ask
-// just for a net.Error, because an http.Client wraps every error in one.
-func isNetworkError(err error) bool {
-	var operation *net.OpError
-	var other net.Error
-	return errors.As(err, &operation) || (errors.As(err, &other) && other.Timeout())
-}
-
-func (b *batch) post(ctx context.Context, body []byte) (*http.Response, error) {
-	watched := &watchedContext{Context: ctx, keys: &b.client.checks.keys, batch: b}
-	request, err := http.NewRequestWithContext(watched, "POST", b.url, bytes.NewReader(body))
+func (b *batch) post(a *attempt, body []byte) (*http.Response, error) {
+	request, err := http.NewRequestWithContext(a, "POST", b.url, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -189,7 +182,7 @@ func (b *batch) post(ctx context.Context, body []byte) (*http.Response, error) {
 	request.Header["Idempotency-Key"] = nil
 	client := *b.client.HTTP
 	client.CheckRedirect = noRedirects
-	return client.Do(request)
+	return a.do(&client, request)
 }
 
 // readLines settles each check as its line arrives. It stops at a line that is unreadable, since
@@ -237,6 +230,7 @@ func (b *batch) answer(q *question, result outcome) {
 	b.batcher.mutex.Lock()
 	defer b.batcher.mutex.Unlock()
 	b.unanswered--
+	b.isTrusted, b.batcher.isAnswering = true, true
 	b.settle(q, result)
 }
 
@@ -246,12 +240,6 @@ func (b *batch) giveUp(q *question, err error) {
 	defer b.batcher.mutex.Unlock()
 	b.isOverdue = b.isOverdue || errors.Is(err, context.DeadlineExceeded)
 	b.settle(q, outcome{err: err})
-}
-
-func (b *batch) hasMissedDeadline() bool {
-	b.batcher.mutex.Lock()
-	defer b.batcher.mutex.Unlock()
-	return b.isOverdue
 }
 
 func (b *batch) failAll(errorOf func(*question) error) {

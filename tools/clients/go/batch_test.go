@@ -7,8 +7,10 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"runtime"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -166,29 +168,57 @@ func TestBlankLinesAreSkippedAndACutLineIsMissing(t *testing.T) {
 	}
 }
 
-func TestATransportsOwnErrorAboutABatchIsNoOutage(t *testing.T) {
-	for _, one := range []struct{ failure, want error }{
-		{errors.New("unknown path"), nil},
-		{io.ErrUnexpectedEOF, nil},
-		{&net.OpError{Op: "dial", Err: errors.New("refused")}, ErrUnavailable},
-		{context.DeadlineExceeded, ErrUnavailable},
+func TestAFailedBatchIsAnAttemptOnlyAfterAnAnsweredOne(t *testing.T) {
+	for _, failure := range []error{
+		&net.OpError{Op: "read", Err: errors.New("reset")}, context.DeadlineExceeded,
 	} {
-		s, failure := newStandIn(t), one.failure
+		s, failure := newStandIn(t), failure
+		var isBroken atomic.Bool
 		c := s.busyClient(t, func(next http.RoundTripper) roundTripper {
 			return func(r *http.Request) (*http.Response, error) {
-				if r.URL.Path != "/v1/verify" {
+				if isBroken.Load() && r.URL.Path != "/v1/verify" {
 					return nil, failure
 				}
 				return next.RoundTrip(r)
 			}
 		})
-		expectError(t, begin(background, c, "token"), one.want)
 		r := &c.nodes.all[0].batcher
-		r.mutex.Lock()
-		if r.pause == 0 {
-			t.Errorf("no pause after %v", failure)
+		for _, step := range []struct {
+			isBroken bool
+			want     error
+		}{{true, nil}, {false, nil}, {true, ErrUnavailable}, {true, nil}} {
+			isBroken.Store(step.isBroken)
+			expectError(t, begin(background, c, "token"), step.want)
+			eventually(t, "the batch to end", func() bool { return !hasBatchGoroutine() })
+			r.mutex.Lock()
+			wasPaused := r.pause > 0
+			r.pausedUntil = time.Time{}
+			r.mutex.Unlock()
+			expectEqual(t, wasPaused, step.isBroken)
 		}
-		r.mutex.Unlock()
+		s.expectRoutes(t, "token", "SBS")
+	}
+}
+
+func TestAFirstBatchThatTimesOutIsSentSinglyWithTheSameKey(t *testing.T) {
+	s := newStandIn(t)
+	var batched atomic.Pointer[[]byte]
+	c := s.busyClient(t, func(next http.RoundTripper) roundTripper {
+		return func(r *http.Request) (*http.Response, error) {
+			if r.URL.Path == "/v1/verify" {
+				return next.RoundTrip(r.WithContext(background)) // however slow the machine is
+			}
+			body, _ := io.ReadAll(r.Body)
+			batched.Store(&body)
+			<-r.Context().Done()
+			return nil, r.Context().Err()
+		}
+	})
+	c.Timeout = time.Millisecond
+	expectError(t, begin(background, c, "token"), nil)
+	key := s.waitFor(t, "token").header.Get("Idempotency-Key")
+	if body := string(*batched.Load()); !strings.Contains(body, `"idempotencyKey":"`+key+`"`) {
+		t.Fatal(key, body)
 	}
 }
 
@@ -271,21 +301,50 @@ func TestAProgramsHTTPClientCarriesBatchesButFollowsNoRedirect(t *testing.T) {
 
 type tenantKey struct{}
 
-func TestATransportFindsTheValuesOfEachCheck(t *testing.T) {
+func TestOnlyTheSwitchSendsBatchesThroughAProgramsTransport(t *testing.T) {
+	s := newStandIn(t)
+	c := s.busyClient(t, func(next http.RoundTripper) roundTripper {
+		return func(r *http.Request) (*http.Response, error) {
+			_ = r.Context().Value(tenantKey{})
+			return next.RoundTrip(r)
+		}
+	})
+	expectError(t, begin(context.WithValue(background, tenantKey{}, "ada"), c, "on"), nil)
+	s.expectRoutes(t, "on", "B")
+	c.Batch = nil
+	expectError(t, begin(background, c, "default"), nil)
+	s.expectRoutes(t, "default", "S")
+}
+
+func TestATracedCheckIsSentSingly(t *testing.T) {
+	s := newStandIn(t)
+	var isTraced atomic.Bool
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { isTraced.Store(true) }}
+	ctx := httptrace.WithClientTrace(background, trace)
+	expectError(t, begin(ctx, s.busyClient(t, nil), "token"), nil)
+	s.expectRoutes(t, "token", "S")
+	expectEqual(t, isTraced.Load(), true)
+}
+
+func TestADialerFindsTheValuesOfEachCheck(t *testing.T) {
 	for _, readsFromTheStart := range []bool{true, false} {
 		s := newStandIn(t)
 		var reads atomic.Bool
+		var dialed sync.Map
 		reads.Store(readsFromTheStart)
-		c := s.busyClient(t, func(next http.RoundTripper) roundTripper {
-			return func(r *http.Request) (*http.Response, error) {
-				if reads.Load() {
-					tenant, _ := r.Context().Value(tenantKey{}).(string)
-					r = r.Clone(r.Context())
-					r.Header.Set("X-Tenant", tenant)
-				}
-				return next.RoundTrip(r)
+		dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+			if reads.Load() {
+				dialed.Store(ctx.Value(tenantKey{}), true)
+				// A batch that has met a value ends without this connection.
+				eventually(t, "the batch to end", func() bool { return !hasBatchGoroutine() })
 			}
-		})
+			return net.Dial(network, address)
+		}
+		c := New(s.URL, "secret")
+		c.Timeout, c.Retries = patience, 0
+		c.HTTP.Transport = &http.Transport{DialContext: dial, DisableKeepAlives: true}
+		expectError(t, begin(background, c, "first"), nil)
+		c.checks.running.Add(1)
 		reads.Store(true)
 		checks := map[string]<-chan error{}
 		start := func() {
@@ -302,10 +361,12 @@ func TestATransportFindsTheValuesOfEachCheck(t *testing.T) {
 		for tenant, check := range checks {
 			expectError(t, check, nil)
 			s.expectRoutes(t, tenant, "S")
-			if got := s.waitFor(t, tenant).header.Get("X-Tenant"); got != tenant {
-				t.Errorf("%s was checked as %q", tenant, got)
-			}
+			eventually(t, "a dial for "+tenant, func() bool {
+				_, has := dialed.Load(tenant)
+				return has
+			})
 		}
+		reads.Store(false)
 		expectError(t, begin(background, c, "nobody"), nil)
 		s.expectRoutes(t, "nobody", "B")
 	}

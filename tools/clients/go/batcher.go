@@ -33,9 +33,12 @@ type batcher struct {
 	offeredTo   *http.Client
 	pause       time.Duration // the latest, or 0 if a batch was answered since
 	pausedUntil time.Time
+	isAnswering bool // a line has come since the latest failure
 	gathering   *batch
 
-	acceptsStale bool // never changes
+	// These never change.
+	node         *node
+	acceptsStale bool
 }
 
 // noteOffer takes the X-Keyledger-Batch of a verdict. It holds only for the HTTP client that got
@@ -47,12 +50,14 @@ func (r *batcher) noteOffer(client *http.Client, header string) {
 	}
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
+	r.isAnswering = r.isAnswering && client == r.offeredTo
 	r.offer, r.offeredTo = int(offer), client
 }
 
 func (r *batcher) noteFailure(now time.Time) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
+	r.isAnswering = false
 	if now.Before(r.pausedUntil) { // batches that were in flight together count once
 		return
 	}
@@ -97,7 +102,7 @@ func (r *batcher) join(c *Client, url string, q *question) *batch {
 	}
 	b := r.gathering
 	if b == nil || len(b.questions) >= r.offer || b.size+size > batchBytesMax ||
-		b.client.HTTP != c.HTTP || b.client.Timeout != c.Timeout {
+		b.client.HTTP != c.HTTP || b.client.Timeout != c.Timeout || b.client.Batch != c.Batch {
 		b = &batch{batcher: r, client: *c, url: url + "/v1/verify:batch"}
 		r.gathering = b
 		go b.run()

@@ -25,6 +25,11 @@ type Client struct {
 	Timeout time.Duration // of one attempt, 2 s by default; the context limits the whole call
 	Retries int           // after the first attempt, 2 by default, or enough to ask every node
 
+	// Batch says whether concurrent checks share requests. If it is nil, they do only through an
+	// *http.Transport, and only if that reads none of their context values. With Ptr(true), the
+	// transport gets shared requests, which have no context values.
+	Batch *bool
+
 	// Traceparent returns the W3C traceparent header for a call, or "". A change is recorded with
 	// its trace ID.
 	Traceparent func(context.Context) string
@@ -54,8 +59,11 @@ func NewWithNodes(servers []string, token string) *Client {
 	for _, n := range nodes.all {
 		if n.socket != "" {
 			transport.DialContext = nodes.dial
+		} else if n.hasTLS {
+			n.pool.Store(&pool{node: n, transport: transport})
 		}
 	}
+	nodes.transport = transport
 	c := &Client{
 		HTTP:     &http.Client{Transport: transport, CheckRedirect: noRedirects},
 		Timeout:  2 * time.Second,
@@ -181,8 +189,8 @@ func (c *Client) retry(ctx context.Context, isCheck bool, ask asker) error {
 		return ctx.Err()
 	}
 	order := c.nodes.inOrder()
-	for attempt := 0; ; attempt++ {
-		n := order[attempt%len(order)]
+	for turn := 0; ; turn++ {
+		n := order[turn%len(order)]
 		wait, err := ask(n, isCheck)
 		c.nodes.record(n, isCheck, err)
 		if isCheck && errors.Is(err, ErrUnavailable) {
@@ -202,7 +210,7 @@ func (c *Client) retry(ctx context.Context, isCheck bool, ask asker) error {
 			return err
 		}
 		retries--
-		if attempt+1 < len(order) {
+		if turn+1 < len(order) {
 			continue
 		}
 		if least := withJitter(backoff); wait < least {
@@ -229,9 +237,9 @@ func withJitter(delay time.Duration) time.Duration {
 func (c *Client) attempt(
 	ctx context.Context, n *node, method, path string, header http.Header, body []byte, out any,
 ) (retryAfter time.Duration, err error) {
-	limited, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
-	request, err := http.NewRequestWithContext(limited, method, n.url+path, bytes.NewReader(body))
+	a := c.begin(ctx, n)
+	defer a.end()
+	request, err := http.NewRequestWithContext(a, method, n.url+path, bytes.NewReader(body))
 	if err != nil {
 		return 0, fmt.Errorf("keyledger: %w", err)
 	}
@@ -241,7 +249,7 @@ func (c *Client) attempt(
 	if opensPortal && n.prefixed != "" && header.Get("X-Keyledger-Url") == "" {
 		request.Header.Set("X-Keyledger-Url", n.prefixed)
 	}
-	response, err := c.HTTP.Do(request)
+	response, err := a.do(c.HTTP, request)
 	if err != nil {
 		return 0, transportError(ctx, err)
 	}

@@ -5,12 +5,12 @@ import (
 	"sync/atomic"
 )
 
-// A transport that asks for more keys than this gets no batches.
+// A transport that asks for more keys than this gets no batches by default.
 const contextKeysMax = 32
 
-// contextKeys are the keys that the program's transport has looked up in the contexts of checks.
-// It may take a span, a tenant or credentials from there, and a batch has only one context. So a
-// check whose context has a value for one of these keys is sent singly.
+// contextKeys are the keys that the transport has looked up in the contexts of requests. Even an
+// *http.Transport reads some: for httptrace, and in hooks such as DialContext. A batch has only one
+// context, so by default a check that has a value for one of these keys is sent singly.
 type contextKeys struct{ list atomic.Pointer[[]any] }
 
 func (k *contextKeys) add(key any) {
@@ -65,24 +65,4 @@ func (k *contextKeys) detach(ctx context.Context) context.Context {
 		}
 	}
 	return detached
-}
-
-// watchedContext is the context of a request with checks. It notes which keys are looked up.
-type watchedContext struct {
-	context.Context // made for this request, with its own Done
-	keys            *contextKeys
-	batch           *batch // nil for a single check
-}
-
-func (w *watchedContext) Value(key any) any {
-	value := w.Context.Value(key)
-	// Package context finds the parent of a derived context in this way.
-	if inner, ok := value.(context.Context); ok && inner.Done() == w.Done() {
-		return value
-	}
-	w.keys.add(key)
-	if w.batch != nil {
-		return w.batch.disbandFor(key)
-	}
-	return value
 }

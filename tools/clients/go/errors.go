@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// ErrUnavailable matches, with errors.Is, a call that got no response, or 408, 502, 503 or 504,
-// after all retries. A change may have been made.
+// ErrUnavailable matches, with errors.Is, a call that got no response, or 408, 502, 503, 504, 520
+// to 524 or 530, after all retries. A change may have been made.
 var ErrUnavailable = errors.New("keyledger: unavailable")
 
 // Error is a failed call. Code and Rule are stable; Status is 0 if there was no response.
@@ -25,7 +25,8 @@ func (e *Error) Unwrap() error { return e.cause }
 
 func (e *Error) Is(target error) bool {
 	switch e.Status {
-	case 0, 408, 502, 503, 504:
+	// Cloudflare's 525 and 526 are missing, because they are mistakes in the set-up of TLS.
+	case 0, 408, 502, 503, 504, 520, 521, 522, 523, 524, 530:
 		return target == ErrUnavailable
 	}
 	return false

@@ -46,12 +46,16 @@ type Guard struct {
 	OnError func(*http.Request, error)
 	// RefundOn says for which statuses of the response the request's checks are taken back, in the
 	// background. A panic counts as 500. It covers later guards too, but no earlier one that lacks
-	// it. A later guard's denial or failure is always refunded. The Client needs a key of its own.
-	// See Statuses and Client.WaitForRefunds.
+	// it. A later guard's denial or failure is always refunded. No status counts if the client had
+	// hung up before it. The Client needs a key of its own. See Statuses, RefundRequest and
+	// Client.WaitForRefunds.
 	RefundOn func(status int) bool
 	// TokenFrom lists up to 8 places for the token, besides Authorization: Bearer and X-Api-Key.
 	// If it is nil, they are those of the request's earlier guard.
 	TokenFrom []TokenPlace
+	// Token returns the request's token, or "" if it has none. No other place is then read, so it
+	// excludes TokenFrom. A later guard doesn't inherit it.
+	Token func(*http.Request) string
 }
 
 // Guard returns middleware that requires a key of the workspace with all the scopes.
@@ -60,7 +64,7 @@ func (c *Client) Guard(workspace string, scopes ...string) Guard {
 }
 
 // Wrap guards a handler. It panics without Options.Workspace, since any workspace's key would pass,
-// if TokenFrom is invalid, and if RefundOn is set but the Client has no key.
+// if TokenFrom is invalid or set beside Token, and if RefundOn is set but the Client has no key.
 func (g Guard) Wrap(next http.Handler) http.Handler {
 	if g.Client == nil || g.Options.Workspace == "" || g.Proxies < 0 {
 		panic("keyledger: a Guard needs Client, Options.Workspace and Proxies >= 0")
@@ -68,22 +72,50 @@ func (g Guard) Wrap(next http.Handler) http.Handler {
 	if g.RefundOn != nil && g.Client.lacksKey() {
 		panic("keyledger: RefundOn needs a Client with a key of its own, even on a trusted network")
 	}
+	if g.Token != nil && g.TokenFrom != nil {
+		panic("keyledger: Token and TokenFrom exclude each other")
+	}
 	places, err := newTokenPlaces(g.TokenFrom)
 	if err != nil {
 		panic("keyledger: " + err.Error())
 	}
+	if places.hasBasic() {
+		g.Client.mistakes.warnOfBasic()
+	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p := beginPassage(&g, r, &places)
-		token := p.places.inHeaders(r.Header)
-		// A preflight has the URL of the request that follows it, so a token there doesn't count.
-		if token != "" || !isPreflight(r) {
-			p.check(w, r, next, p.places.withQuery(token, r.URL))
+		if token, isToCheck := p.findToken(r); isToCheck {
+			p.check(w, r, next, token)
 		} else if g.PassPreflights {
 			next.ServeHTTP(w, r)
 		} else {
 			answerPreflight(w, places.allowedHeaders)
 		}
 	})
+}
+
+// findToken also says whether the request needs a check, which a preflight without a token doesn't.
+func (p *passage) findToken(r *http.Request) (token string, isToCheck bool) {
+	if p.guard.Token != nil {
+		token = withToken("", p.callToken(r))
+		return token, token != "" || !isPreflight(r)
+	}
+	token = p.places.inHeaders(r.Header)
+	// A preflight has the URL of the request that follows it, so a token there doesn't count.
+	return p.places.withQuery(token, r.URL), token != "" || !isPreflight(r)
+}
+
+// callToken counts a panic as the guard's failure, as check does for the other callbacks.
+func (p *passage) callToken(r *http.Request) string {
+	hasReturned := false
+	defer func() {
+		if !hasReturned && p.refunds != nil {
+			p.refunds.noteDenial()
+		}
+	}()
+	token := p.guard.Token(r)
+	hasReturned = true
+	return token
 }
 
 func (p *passage) check(w http.ResponseWriter, r *http.Request, next http.Handler, token string) {

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/url"
 	"sort"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -22,6 +24,8 @@ type node struct {
 	url          string
 	prefixed     string // the URL without credentials, if it has a path
 	socket       string // the path of a unix: URL
+	hasTLS       bool
+	pool         atomic.Pointer[pool] // only with TLS
 	avoidedUntil time.Time
 	batcher      batcher
 	staleBatcher batcher // for the checks that accept a stale answer
@@ -37,6 +41,8 @@ type nodes struct {
 	mutex  sync.Mutex
 	all    []*node
 	probed chan struct{} // closed and replaced when a probe ends
+
+	transport *http.Transport // the one that New has made
 }
 
 func parseNodes(servers []string) (*nodes, error) {
@@ -46,7 +52,7 @@ func parseNodes(servers []string) (*nodes, error) {
 	}
 	for i, server := range servers {
 		n := &node{url: strings.TrimRight(server, "/")}
-		n.staleBatcher.acceptsStale = true
+		n.batcher.node, n.staleBatcher.node, n.staleBatcher.acceptsStale = n, n, true
 		if strings.HasPrefix(server, "unix:") && server != "unix:" {
 			n.socket, n.url = strings.TrimPrefix(server, "unix:"), "http://localhost"
 			if len(servers) > 1 { // net/http pools connections by host
@@ -57,6 +63,7 @@ func parseNodes(servers []string) (*nodes, error) {
 		if err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https") {
 			return list, errors.New("keyledger: the URL must start with http://, https:// or unix:")
 		}
+		n.hasTLS = u.Scheme == "https"
 		if u.User = nil; u.Path != "" {
 			n.prefixed = u.String()
 		}

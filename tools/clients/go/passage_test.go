@@ -158,6 +158,17 @@ func TestALaterGuardRepeatsNoListHeader(t *testing.T) {
 	expectEqual(t, w.Header()["Vary"], []string{"Origin"})
 }
 
+func TestAHandlerRefundsOnceAlsoAfterItsResponse(t *testing.T) {
+	s, kept := newTill(), background
+	keep := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { kept = r.Context() })
+	visit(s.guard(1, nil).Wrap(keep))
+	expectEqual(t, RefundRequest(kept) || RefundRequest(background), false)
+	visit(s.guard(1, Statuses()).Wrap(s.guard(5, nil).Wrap(keep)))
+	s.expectRefunds(t)
+	expectEqual(t, RefundRequest(kept) && RefundRequest(kept), true)
+	s.expectRefunds(t, "r2", "r3")
+}
+
 func TestAPrintedContextHasNoSecrets(t *testing.T) {
 	r, text := newVisit(), ""
 	r.Header.Set("X-Api-Key", "the-token")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"time"
 )
@@ -46,7 +47,7 @@ func (c *Client) searchBeside(stale *node) *search {
 			} else if now.Sub(n.silentAt) > c.Timeout/10 {
 				n.probe.awaitedUntil = now.Add(c.Timeout / 10)
 			}
-			go n.probe.run(c.nodes, *c.HTTP, c.Timeout)
+			go n.probe.run(*c, *c.HTTP)
 		}
 		s.probes = append(s.probes, n.probe)
 	}
@@ -97,10 +98,11 @@ func (s *search) take() (found *probe, wait time.Duration, changed <-chan struct
 	return found, wait, s.nodes.probed
 }
 
-func (p *probe) run(l *nodes, client http.Client, timeout time.Duration) {
-	n, began := p.node, time.Now()
-	client.CheckRedirect = noRedirects
-	state := stateOf(n, &client, timeout)
+// run has copies of the clients, since it may outlast the call that began it.
+func (p *probe) run(c Client, client http.Client) {
+	n, l, began := p.node, c.nodes, time.Now()
+	c.HTTP, client.CheckRedirect = &client, noRedirects
+	state := c.stateOf(n)
 	now := time.Now()
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -108,7 +110,7 @@ func (p *probe) run(l *nodes, client http.Client, timeout time.Duration) {
 	switch {
 	case state == probeCurrent:
 		n.avoidedUntil = time.Time{}
-	case state == probeFailed && now.Sub(began) > timeout/10:
+	case state == probeFailed && now.Sub(began) > c.Timeout/10:
 		n.avoidedUntil, n.silentAt = now.Add(avoidSilent), now
 	case state == probeFailed:
 		n.avoidedUntil = now.Add(avoidRefused)
@@ -117,21 +119,21 @@ func (p *probe) run(l *nodes, client http.Client, timeout time.Duration) {
 	l.probed = make(chan struct{})
 }
 
-func stateOf(n *node, client *http.Client, timeout time.Duration) (state probeState) {
+func (c *Client) stateOf(n *node) (state probeState) {
 	defer func() {
 		if recover() != nil { // the program's transport may need a value of the caller's context
 			state = probeUnknown
 		}
 	}()
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, "GET", n.url+"/readyz?require=current", nil)
+	a := c.begin(context.Background(), n)
+	defer a.end()
+	request, err := http.NewRequestWithContext(a, "GET", n.url+"/readyz?require=current", nil)
 	if err != nil {
 		return probeUnknown
 	}
-	response, err := client.Do(request)
+	response, err := a.do(c.HTTP, request)
 	if err != nil {
-		if ctx.Err() != nil || isNetworkError(err) {
+		if a.Err() != nil || isNetworkError(err) {
 			return probeFailed
 		}
 		return probeUnknown
@@ -144,4 +146,12 @@ func stateOf(n *node, client *http.Client, timeout time.Duration) (state probeSt
 		return probeFailed
 	}
 	return probeUnknown
+}
+
+// isNetworkError includes timeouts, but not io.EOF, which a JSON decoder returns too. It can't ask
+// just for a net.Error, because an http.Client wraps every error in one.
+func isNetworkError(err error) bool {
+	var operation *net.OpError
+	var other net.Error
+	return errors.As(err, &operation) || (errors.As(err, &other) && other.Timeout())
 }

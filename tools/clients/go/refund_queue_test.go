@@ -144,8 +144,8 @@ func TestARefundHasTheValuesThatTheTransportReadsButOutlivesTheRequest(t *testin
 	ctx, hangUp := context.WithCancel(context.WithValue(background, testKey{}, "tenant"))
 	defer hangUp()
 	handler := s.refunding(func(w http.ResponseWriter, _ *http.Request) {
-		hangUp()
 		w.WriteHeader(500)
+		hangUp()
 	})
 	handler.ServeHTTP(httptest.NewRecorder(), newVisit().WithContext(ctx))
 	s.expectRefunds(t, "r1")

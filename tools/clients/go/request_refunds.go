@@ -1,6 +1,7 @@
 package keyledger
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -20,6 +21,19 @@ func Statuses(statuses ...int) func(status int) bool {
 		set[status] = true
 	}
 	return func(status int) bool { return set[status] }
+}
+
+// RefundRequest takes back the checks of the request that ctx belongs to, whatever its status, such
+// as when a stream fails after its 200. It may be called during or after the response, returns at
+// once, and refunds only once. It returns false, and does nothing, unless the request has passed a
+// Guard with RefundOn. Statuses() is such a rule, and matches no status.
+func RefundRequest(ctx context.Context) bool {
+	p, ok := ctx.Value(passageKey{}).(*passage)
+	if !ok || p.refunds == nil {
+		return false
+	}
+	p.refunds.change(func() { p.refunds.isAskedFor = true })
+	return true
 }
 
 // A guardedRequest is a request at one of its guards.
@@ -45,6 +59,9 @@ type requestRefunds struct {
 	payments []payment        // not refunded yet
 	status   int              // 0 until the response has ended with one
 	isDenied bool             // a later guard has denied the request, or failed
+
+	isAfterHangUp bool // the client had hung up before the status was chosen
+	isAskedFor    bool // by RefundRequest
 }
 
 func (f *requestRefunds) addRule(at guardedRequest) {
@@ -55,8 +72,8 @@ func (f *requestRefunds) addPayment(at guardedRequest, receipt string) {
 	f.change(func() { f.payments = append(f.payments, payment{at, receipt, time.Now()}) })
 }
 
-func (f *requestRefunds) noteStatus(status int) {
-	f.change(func() { f.status = status })
+func (f *requestRefunds) noteStatus(status int, isAfterHangUp bool) {
+	f.change(func() { f.status, f.isAfterHangUp = status, isAfterHangUp })
 }
 
 func (f *requestRefunds) noteDenial() {
@@ -68,21 +85,25 @@ func (f *requestRefunds) change(apply func()) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	apply()
-	if f.status == 0 || len(f.payments) == 0 {
-		return
-	}
-	// Middleware may drop a denial, and serve the request after all.
-	isDue := f.isDenied && f.status >= 300
-	for _, rule := range f.rules {
-		isDue = rule.matches(f.status) || isDue
-	}
-	if isDue {
+	if len(f.payments) > 0 && f.areDue() {
 		f.haveBegun.Store(true)
 		for _, paid := range f.payments {
 			paid.refund()
 		}
 		f.payments = nil
 	}
+}
+
+func (f *requestRefunds) areDue() bool {
+	// Middleware may drop a denial, and serve the request after all.
+	isDue := f.isAskedFor || (f.isDenied && f.status >= 300)
+	// A hang-up makes a handler fail, so a client could get its work for free.
+	if f.status != 0 && !f.isAfterHangUp {
+		for _, rule := range f.rules {
+			isDue = rule.matches(f.status) || isDue
+		}
+	}
+	return isDue
 }
 
 func (at guardedRequest) matches(status int) bool {

@@ -34,6 +34,8 @@ type seenRequest struct {
 	tokens  []string
 	header  http.Header
 	ctx     context.Context
+
+	protocol, peer string
 }
 
 func newStandIn(t *testing.T) *standIn {
@@ -52,6 +54,7 @@ func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	data, _ := io.ReadAll(r.Body)
 	_ = json.Unmarshal(data, &body)
 	seen := &seenRequest{isBatch: r.URL.Path != "/v1/verify", header: r.Header, ctx: r.Context()}
+	seen.protocol, seen.peer = r.Proto, r.RemoteAddr
 	for _, check := range body.Checks {
 		seen.tokens = append(seen.tokens, check.Token)
 	}
@@ -82,7 +85,7 @@ func (s *standIn) answer(w http.ResponseWriter, seen *seenRequest) {
 				select {
 				case <-s.released.Done():
 				case <-seen.ctx.Done():
-					return
+					panic(http.ErrAbortHandler) // a client may still read a regular end
 				}
 			}
 			text := fmt.Sprintf(`{"valid":true,"code":"valid","keyId":%q}`, token)
@@ -132,12 +135,13 @@ func (s *standIn) expectRoutes(t *testing.T, token, want string) {
 }
 
 // busyClient returns a client without retries that has seen the offer, and has no lone checks.
+// With wrap, it has a transport of the program's, and batches are switched on.
 func (s *standIn) busyClient(t *testing.T, wrap func(http.RoundTripper) roundTripper) *Client {
 	c := New(s.URL, "secret")
 	c.Timeout, c.Retries = patience, 0
 	t.Cleanup(c.HTTP.Transport.(*http.Transport).CloseIdleConnections)
 	if wrap != nil {
-		c.HTTP = &http.Client{Transport: wrap(c.HTTP.Transport)}
+		c.HTTP, c.Batch = &http.Client{Transport: wrap(c.HTTP.Transport)}, Ptr(true)
 	}
 	expectError(t, begin(context.Background(), c, "first"), nil)
 	c.checks.running.Add(1)

@@ -2,6 +2,7 @@ package keyledger
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -9,22 +10,27 @@ import (
 	"sync/atomic"
 )
 
+// A statusFunc learns a response's status, and whether the client had hung up before it was chosen.
+type statusFunc func(status int, isAfterHangUp bool)
+
 // watchStatus calls next, and then tells onStatus the response's status, if it has one. A panic is
 // not recovered, so it keeps its stack.
-func watchStatus(w http.ResponseWriter, r *http.Request, next http.Handler, onStatus func(int)) {
-	watcher := &statusWriter{ResponseWriter: w, onStatus: onStatus}
+func watchStatus(w http.ResponseWriter, r *http.Request, next http.Handler, onStatus statusFunc) {
+	watcher := &statusWriter{ResponseWriter: w, ctx: r.Context(), onStatus: onStatus}
 	hasReturned := false
 	defer func() {
 		switch status := int(watcher.status.Load()); {
 		case status == hijacked:
 		case status != 0:
-			onStatus(status)
+			watcher.report(status)
 		case !hasReturned:
-			onStatus(http.StatusInternalServerError)
+			watcher.noteHangUp()
+			watcher.report(http.StatusInternalServerError)
 		default:
+			watcher.noteHangUp()
 			watcher.isLate.Store(true)
 			if r.Context().Err() == nil { // otherwise the handler has given up without an answer
-				onStatus(http.StatusOK)
+				watcher.report(http.StatusOK)
 			}
 		}
 	}()
@@ -39,16 +45,28 @@ const hijacked = -1
 // back on something or return an error. withAbilities adds those whose presence is a promise.
 type statusWriter struct {
 	http.ResponseWriter
-	status atomic.Int64 // 0 until there is one
+	ctx           context.Context // the request's
+	status        atomic.Int64    // 0 until there is one
+	isAfterHangUp atomic.Bool
 
 	// The handler has returned without a status. Echo's error handler writes one after that.
 	isLate   atomic.Bool
-	onStatus func(int)
+	onStatus statusFunc
 }
 
 func (w *statusWriter) note(status int) (isFirst bool) {
-	return w.status.CompareAndSwap(0, int64(status))
+	isFirst = w.status.CompareAndSwap(0, int64(status))
+	// Once the handler has returned, middleware cancels the contexts that it has made.
+	if isFirst && !w.isLate.Load() {
+		w.noteHangUp()
+	}
+	return isFirst
 }
+
+// The application's own deadline ends the context with another error.
+func (w *statusWriter) noteHangUp() { w.isAfterHangUp.Store(w.ctx.Err() == context.Canceled) }
+
+func (w *statusWriter) report(status int) { w.onStatus(status, w.isAfterHangUp.Load()) }
 
 // Unwrap is for http.ResponseController.
 func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
@@ -57,7 +75,7 @@ func (w *statusWriter) WriteHeader(status int) {
 	w.ResponseWriter.WriteHeader(status)
 	isFinal := status >= 200 || status == http.StatusSwitchingProtocols
 	if isFinal && w.note(status) && w.isLate.Load() {
-		w.onStatus(status)
+		w.report(status)
 	}
 }
 

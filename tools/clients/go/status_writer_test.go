@@ -65,7 +65,8 @@ func TestTheStatusIsTheOneThatTheClientGets(t *testing.T) {
 			go panicOf(func() {
 				defer close(ended)
 				w := &fullWriter{ResponseRecorder: httptest.NewRecorder()}
-				watchStatus(w, newVisit(), handler, func(status int) { got = append(got, status) })
+				note := func(status int, _ bool) { got = append(got, status) }
+				watchStatus(w, newVisit(), handler, note)
 			})
 			<-ended
 			expectEqual(t, got, c.want)

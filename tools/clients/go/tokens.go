@@ -89,6 +89,15 @@ func newTokenPlaces(list []TokenPlace) (tokenPlaces, error) {
 	return places, nil
 }
 
+func (p tokenPlaces) hasBasic() bool {
+	for _, place := range p.headers {
+		if strings.EqualFold(place.Scheme, "Basic") {
+			return true
+		}
+	}
+	return false
+}
+
 // inHeaders returns the one token in the headers, "" if there is none, or malformed.
 func (p tokenPlaces) inHeaders(header http.Header) string {
 	found := withHeader("", header["X-Api-Key"], "")

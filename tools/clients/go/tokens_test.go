@@ -1,6 +1,8 @@
 package keyledger
 
 import (
+	"log"
+	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
@@ -57,4 +59,50 @@ func TestTooManyPlacesAreRefused(t *testing.T) {
 		guard.TokenFrom = append(guard.TokenFrom, TokenPlace{Query: "key"})
 	}
 	expectEqual[any](t, panicOf(wrap), "keyledger: TokenFrom has more than 8 places")
+}
+
+func TestATokenFunctionIsTheOnlyPlaceAndIsNotInherited(t *testing.T) {
+	s, own, found := newTill(), "", []string{}
+	note := func(next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			found = append(found, KeyOf(r.Context()).KeyID)
+			next.ServeHTTP(w, r)
+		})
+	}
+	guard := s.guard(1, nil)
+	guard.Token = func(*http.Request) string { return own }
+	handler := guard.Wrap(note(s.guard(1, nil).Wrap(note(answering(200)))))
+	for _, own = range []string{"own", "", strings.Repeat("a", tokenLengthMax+1)} {
+		visit(handler)
+	}
+	expectEqual(t, found, []string{"own", "k", "", "k", malformed, "k"})
+
+	own = ""
+	w, preflight := httptest.NewRecorder(), newVisit()
+	preflight.Method = "OPTIONS"
+	preflight.Header.Set("Access-Control-Request-Method", "GET")
+	handler.ServeHTTP(w, preflight)
+	expectEqual(t, w.Code, http.StatusNoContent)
+}
+
+func TestALaterGuardWhoseTokenFunctionPanicsIsRefunded(t *testing.T) {
+	s := newTill()
+	later := s.guard(1, nil)
+	later.Token = func(*http.Request) string { panic("broken") }
+	handler := s.guard(1, Statuses()).Wrap(later.Wrap(answering(200)))
+	expectEqual[any](t, panicOf(func() { visit(handler) }), "broken")
+	s.expectRefunds(t, "r1")
+}
+
+// Echo calls Wrap for each request.
+func TestTheSchemeBasicGetsOneWarning(t *testing.T) {
+	var logged strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	guard := newTill().guard(1, nil)
+	for i, scheme := range []string{"Api-Key", "basic", "Basic"} {
+		guard.TokenFrom = []TokenPlace{{Header: "Authorization", Scheme: scheme}}
+		guard.Wrap(answering(200))
+		expectEqual(t, strings.Count(logged.String(), "Guard.Token"), []int{0, 1, 1}[i])
+	}
 }

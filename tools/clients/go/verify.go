@@ -23,10 +23,10 @@ type question struct {
 	body          []byte
 	traceparent   string
 	paid, receipt string      // the values of these headers, which a batch can carry too
-	header        http.Header // nil until it is sent singly, unless the call has options
+	header        http.Header // what else the call's options have set
 
-	// Only in a batch. The batcher's mutex guards these until settled is closed.
-	idempotencyKey string
+	// In a batch, the batcher's mutex guards these until settled is closed.
+	idempotencyKey string // from the first request on
 	isWaiting      bool
 	outcome        outcome
 	settled        chan struct{}
@@ -40,7 +40,7 @@ type outcome struct {
 }
 
 // Verify checks a token. Without check.Workspace, a key of any workspace is valid. Concurrent
-// checks share requests, if the server offers that.
+// checks share requests, if the server offers that; see Client.Batch.
 func (c *Client) Verify(
 	ctx context.Context, token string, check VerifyOptions, options ...Option,
 ) (Verdict, error) {
@@ -68,7 +68,7 @@ func (c *Client) verify(
 	}
 	isLone := c.checks.running.Add(1) == 1
 	defer c.checks.running.Add(-1)
-	mayShare := !isLone && len(q.header) == 0 && !c.checks.keys.haveValuesIn(ctx)
+	mayShare := !isLone && len(q.header) == 0 && c.mayBatch(ctx)
 
 	var last outcome
 	err := c.retry(ctx, true, func(n *node, mustBeCurrent bool) (time.Duration, error) {
@@ -98,38 +98,39 @@ func (c *Client) verify(
 	return last.verdict, nil
 }
 
+func (c *Client) mayBatch(ctx context.Context) bool {
+	if c.Batch != nil {
+		return *c.Batch
+	}
+	return hasPlainTransport(c.HTTP) && !c.checks.keys.haveValuesIn(ctx)
+}
+
+func hasPlainTransport(client *http.Client) bool {
+	transport := client.Transport
+	if transport == nil {
+		transport = http.DefaultTransport
+	}
+	_, isPlain := transport.(*http.Transport)
+	return isPlain
+}
+
 func takeHeader(header http.Header, name string) string {
 	defer header.Del(name)
 	return header.Get(name)
 }
 
 func (c *Client) askSingly(n *node, q *question, mustBeCurrent bool) outcome {
-	if q.header == nil {
-		q.header = http.Header{}
-	}
-	q.header.Set("Content-Type", "application/json")
-	if q.idempotencyKey != "" {
-		q.header.Set("Idempotency-Key", q.idempotencyKey)
-	}
-	if q.paid != "" {
-		q.header.Set(paidHeader, q.paid)
-	}
-	if q.receipt != "" {
-		q.header.Set(receiptHeader, q.receipt)
-	}
-	if err := c.completeHeader(q.header, "POST", q.traceparent); err != nil {
-		return outcome{err: err}
-	}
-	limited, cancel := context.WithTimeout(q.ctx, c.Timeout)
-	defer cancel()
-	watched := &watchedContext{Context: limited, keys: &c.checks.keys}
+	a := c.begin(q.ctx, n)
+	defer a.end()
 	body := bytes.NewReader(q.body)
-	request, err := http.NewRequestWithContext(watched, "POST", n.url+"/v1/verify", body)
+	request, err := http.NewRequestWithContext(a, "POST", n.url+"/v1/verify", body)
 	if err != nil {
 		return outcome{err: fmt.Errorf("keyledger: %w", err)}
 	}
-	request.Header = withRequirement(q.header, mustBeCurrent)
-	response, err := c.HTTP.Do(request)
+	if err := c.addHeaders(request.Header, q, mustBeCurrent); err != nil {
+		return outcome{err: err}
+	}
+	response, err := a.do(c.HTTP, request)
 	if err != nil {
 		return outcome{err: transportError(q.ctx, err)}
 	}
@@ -144,6 +145,28 @@ func (c *Client) askSingly(n *node, q *question, mustBeCurrent bool) outcome {
 		n.staleBatcher.noteOffer(c.HTTP, offer)
 	}
 	return outcomeOf(response.StatusCode, response.Header, data)
+}
+
+func (c *Client) addHeaders(header http.Header, q *question, mustBeCurrent bool) error {
+	for name, values := range q.header {
+		header[name] = append([]string(nil), values...)
+	}
+	header.Set("Content-Type", "application/json")
+	if q.idempotencyKey != "" {
+		header.Set("Idempotency-Key", q.idempotencyKey)
+	}
+	if q.paid != "" {
+		header.Set(paidHeader, q.paid)
+	}
+	if q.receipt != "" {
+		header.Set(receiptHeader, q.receipt)
+	}
+	if mustBeCurrent {
+		header.Set(requireHeader, "current")
+	}
+	err := c.completeHeader(header, "POST", q.traceparent)
+	q.idempotencyKey = header.Get("Idempotency-Key")
+	return err
 }
 
 // outcomeOf reads the response to a check, whether that came by itself or as a line of a batch.

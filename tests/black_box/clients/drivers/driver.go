@@ -1,5 +1,5 @@
-// The Go driver of client_cases.py. The header X-Test-Scope adds a scope to a request's check, and
-// X-Test-Cancel cancels its context.
+// The Go driver of client_cases.py. At /leads, the header X-Test-Scope adds a scope to a request's
+// check, and X-Test-Cancel cancels its context.
 package main
 
 import (
@@ -11,9 +11,11 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"os/signal"
 	"strconv"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"keyledger.example/keyledger"
@@ -71,6 +73,10 @@ func perform(ctx context.Context, kl *keyledger.Client, o operation) (any, error
 		return kl.Verify(ctx, o.Token, decode[keyledger.VerifyOptions](o.Body), options...)
 	case "refundCheck":
 		return kl.RefundCheck(ctx, o.ID)
+	case "waitForRefunds":
+		limited, cancel := context.WithTimeout(ctx, time.Duration(o.Units)*time.Millisecond)
+		defer cancel()
+		return kl.WaitForRefunds(limited) == nil, nil
 	case "acceptsGuard":
 		return accepts(kl, decode[stackedGuard](o.Body)), nil
 	case "release":
@@ -237,6 +243,7 @@ type stackedGuard struct {
 	Client        *clientSettings
 	RefundOn      json.RawMessage
 	TokenFrom     []keyledger.TokenPlace
+	TokenHeader   string
 	OnUnavailable string
 }
 
@@ -244,6 +251,9 @@ func (s stackedGuard) wrap(kl *keyledger.Client, next http.Handler) http.Handler
 	guard := keyledger.Guard{Client: kl, Options: s.Check, TokenFrom: s.TokenFrom}
 	guard.AllowWhenUnavailable = s.OnUnavailable == "allow"
 	guard.OnError = func(*http.Request, error) { hookCalls.Add(1) }
+	if s.TokenHeader != "" {
+		guard.Token = func(r *http.Request) string { return r.Header.Get(s.TokenHeader) }
+	}
 	switch {
 	case s.RefundOn == nil:
 	case s.RefundOn[0] == '[':
@@ -279,6 +289,13 @@ func holdOf(id string) hold {
 	return first.(hold)
 }
 
+func refundIfAsked(r *http.Request) {
+	if r.Header.Get("X-Test-Refund") != "" {
+		keyledger.RefundRequest(r.Context())
+		keyledger.RefundRequest(r.Context())
+	}
+}
+
 func behindStack(w http.ResponseWriter, r *http.Request) {
 	handlerCalls.Add(1)
 	if id := r.Header.Get("X-Test-Hold"); id != "" {
@@ -290,13 +307,48 @@ func behindStack(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("X-Test-Break") != "" {
 		fmt.Fprint(w, "a")
 		w.(http.Flusher).Flush()
+		refundIfAsked(r)
 		panic(http.ErrAbortHandler)
+	}
+	refundIfAsked(r)
+	if r.Header.Get("X-Test-Cancel") != "" {
+		<-r.Context().Done()
+		w.WriteHeader(http.StatusBadGateway)
+		return
 	}
 	if status, err := strconv.Atoi(r.Header.Get("X-Test-Status")); err == nil {
 		w.WriteHeader(status)
 	}
-	// The client may have hung up.
-	_ = json.NewEncoder(w).Encode(object{"key": keyledger.KeyOf(r.Context())})
+	document, err := json.Marshal(object{"key": keyledger.KeyOf(r.Context())})
+	must(err)
+	if r.Header.Get("X-Test-Stream") != "" {
+		_, _ = w.Write(document[:1])
+		w.(http.Flusher).Flush()
+		document = document[1:]
+	}
+	_, _ = w.Write(document) // the client may have hung up
+}
+
+// passingOn is a transport of the program's own.
+type passingOn struct{ http.RoundTripper }
+
+// serve ends on SIGTERM, in the way that the README shows.
+func serve(kl *keyledger.Client) {
+	stopped, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(err)
+	fmt.Println("listening", listener.Addr().(*net.TCPAddr).Port)
+	var server http.Server
+	go func() {
+		if err := server.Serve(listener); err != http.ErrServerClosed {
+			panic(err)
+		}
+	}()
+	<-stopped.Done()
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	must(server.Shutdown(ctx))
+	must(kl.WaitForRefunds(ctx))
 }
 
 func main() {
@@ -307,6 +359,8 @@ func main() {
 		Preflight, Traceparent string
 		EarlierHeaders         map[string]string
 		Retries                *int
+		Batch                  *bool
+		OwnTransport           bool
 		Proxies, Timeout       int
 		Check                  keyledger.VerifyOptions
 	}]([]byte(os.Getenv("DRIVER")))
@@ -318,6 +372,10 @@ func main() {
 		}
 		if settings.Retries != nil {
 			kl.Retries = *settings.Retries
+		}
+		kl.Batch = settings.Batch
+		if settings.OwnTransport {
+			kl.HTTP.Transport = passingOn{kl.HTTP.Transport}
 		}
 		return kl
 	}
@@ -361,8 +419,5 @@ func main() {
 		must(json.NewDecoder(r.Body).Decode(&o))
 		must(json.NewEncoder(w).Encode(outcome(perform(r.Context(), kl, o))))
 	})
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(err)
-	fmt.Println("listening", listener.Addr().(*net.TCPAddr).Port)
-	must(http.Serve(listener, nil))
+	serve(kl)
 }
