@@ -5,6 +5,7 @@ from .errors import KeyledgerError, Unavailable
 from .middleware import ASGIMiddleware, WSGIMiddleware
 from .token_places import TokenPlace
 from .usage import UsageExport
+from .visit import refund_request
 
 __all__ = [
     "ASGIMiddleware",
@@ -14,4 +15,5 @@ __all__ = [
     "Unavailable",
     "UsageExport",
     "WSGIMiddleware",
+    "refund_request",
 ]

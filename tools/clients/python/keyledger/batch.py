@@ -120,6 +120,7 @@ class Batch:
         self._response = ResponseReader()
         self._partial_line = b""
         self._has_results = False
+        self._was_trusted = node.offer.is_trusted
         self._has_ended = False
         for check in checks:
             check.batch = self
@@ -234,7 +235,7 @@ class Batch:
             self._end(None, keep_connection=is_reusable)
 
     def _settle(self, lines: list[Any]) -> None:
-        self._has_results = True
+        self._has_results = self._node.offer.is_trusted = True
         if any(is_result(line) and line["status"] != 503 for line in lines):
             self._nodes.answered(self._node)
         for line in lines:
@@ -258,7 +259,7 @@ class Batch:
         if not self._connecting:
             self._read()
         if not self._has_ended:
-            if not self._response.status:
+            if not self._has_results:
                 self._node.offer.failed()
             self._end_because(TimeoutError("timed out"))
 
@@ -272,6 +273,9 @@ class Batch:
             self._end_because(error)
 
     def _end_because(self, cause: BaseException) -> None:
+        if not (self._was_trusted or self._has_results):
+            self._end(None)  # a proxy may drop only this route, which must not look like an outage
+            return
         error = failure_of(cause) or KeyledgerError(0, {"detail": repr(cause)})
         error.__cause__ = cause
         self._end(error)

@@ -143,7 +143,7 @@ class Batcher:
                     self._start(loop, node, part)
 
     def _start(self, loop: asyncio.AbstractEventLoop, node: Transport, checks: list[Check]) -> None:
-        may_batch = node.offer.is_open() and node.is_standard()
+        may_batch = node.offer.is_open() and node.may_batch()
         try:
             batch = Batch(loop, self._nodes, node, checks) if may_batch else None
         except OSError:  # each check meets the error again, in its own caller

@@ -23,6 +23,7 @@ from typing import Any, TypedDict, TypeVar, Unpack, cast
 from urllib.parse import quote, urlencode
 
 from . import schema
+from .attempts import Attempts, run_attempts
 from .batch import ITEM_MEMBERS, PAID_HEADER, RECEIPT_HEADER, REQUIRE_HEADER, Check, Line, Outcome
 from .batcher import Batcher
 from .callbacks import check_callback, synchronous
@@ -30,6 +31,7 @@ from .errors import UNAVAILABLE, KeyledgerError, Unavailable
 from .nodes import REFUSED_SECONDS, SILENT_SECONDS, Nodes
 from .probes import Probes
 from .processes import per_process
+from .refund_queue import QUEUES
 from .statements import read_statements
 from .transport import Transport, close_all
 from .usage import UsageExport, read_usage
@@ -228,6 +230,8 @@ class Keyledger:
     `timeout` limits connecting and each read, in seconds.
     `retries` is 2 by default, or enough to ask every node.
     `traceparent` returns that W3C header for each call; a change is recorded with its trace ID.
+    `batch` says whether concurrent checks share a request. By default they do, unless http.client
+    is patched, because the patch wouldn't see them.
     """
 
     def __init__(
@@ -239,13 +243,16 @@ class Keyledger:
         retries: int | None = None,
         ssl_context: ssl.SSLContext | None = None,
         traceparent: Callable[[], str | None] | None = None,
+        batch: bool | None = None,
     ) -> None:
         token = (token or "").strip()
         if not (token.isascii() and token.isprintable()):
             raise ValueError("the token must be printable ASCII")
         check_callback("traceparent", traceparent)
+        if not isinstance(batch, bool | None):
+            raise TypeError(f"batch must be True, False or None, not {type(batch).__name__}")
         urls = [url] if isinstance(url, str) else list(url or ())
-        self._nodes = Nodes([Transport(one, timeout, ssl_context) for one in urls])
+        self._nodes = Nodes([Transport(one, timeout, ssl_context, batch) for one in urls])
         self._timeout = timeout
         self._headers = {"Authorization": f"Bearer {token}"} if token else {}
         self._retries = max(2, len(urls) - 1) if retries is None else retries
@@ -285,7 +292,7 @@ class Keyledger:
             path += ("&" if "?" in path else "?") + urlencode(parameters, True, quote_via=quote)
         text = None if body is None else _to_json(body)
         if not (text and method == "POST" and path == VERIFY_PATH):
-            return self._attempt(method, path, text, sent, timeout, stream=stream)
+            return run_attempts(self._attempts(method, path, text, sent, timeout, stream=stream))
         check, batcher, outcome = Check(text, key, trace, headers), self._batcher, None
         is_plain = isinstance(body, dict) and "token" in body and body.keys() <= VERIFY_FIELDS
         is_plain = is_plain and (not headers or _fit_in_item(headers))
@@ -295,9 +302,10 @@ class Keyledger:
                 outcome = batcher.ask(check)
             if isinstance(outcome, dict) and outcome["status"] == 200:
                 return outcome["body"]
-            return self._attempt(
+            attempts = self._attempts(
                 method, path, text, sent, timeout, stream=stream, check=check, outcome=outcome
             )
+            return run_attempts(attempts)
         finally:
             batcher.active.discard(check)
 
@@ -315,7 +323,7 @@ class Keyledger:
             headers["Traceparent"] = trace
         return headers
 
-    def _attempt(
+    def _attempts(
         self,
         method: str,
         path: str,
@@ -326,8 +334,8 @@ class Keyledger:
         stream: bool = False,
         check: Check | None = None,
         outcome: Outcome = None,
-    ) -> Any:
-        """Makes a call's attempts. With an `outcome`, a batch has already sent the `check`."""
+    ) -> Attempts[Any]:
+        """With an `outcome`, a batch has already sent the `check`."""
         data = None if text is None else text.encode()
         call = _Call(method, path, data, sent, timeout or self._timeout, stream, self._retries)
         first = check.node if check else None
@@ -343,7 +351,7 @@ class Keyledger:
             call.retries -= 1
             attempt, outcome = attempt + 1, None
             if attempt >= len(nodes):
-                time.sleep(max(call.retry_after, backoff * random.uniform(0.75, 1.25)))
+                yield max(call.retry_after, backoff * random.uniform(0.75, 1.25))
                 backoff = min(2 * backoff, 1.0)
 
     def _check(self, node: Transport, call: _Call, check: Check, outcome: Outcome) -> Any:
@@ -469,6 +477,13 @@ class Keyledger:
         """`refund_check` for asyncio. It starts at once, and goes on if the caller is cancelled."""
         return self._uncancelled(functools.partial(self.refund_check, receipt), "refund a check")
 
+    def wait_for_refunds(self, timeout: float = 10.0) -> bool:
+        """Blocks until the guards' refunds have succeeded or finally failed.
+
+        Returns False if some are still open after `timeout` seconds.
+        """
+        return QUEUES.of(self).wait_until_empty(timeout)
+
     @per_process
     def _batcher(self) -> Batcher:
         return Batcher(self._nodes, self._headers)
@@ -481,13 +496,16 @@ class Keyledger:
         headers = _check_headers(body.pop("paid", None), body.pop("receipt", False))
         return Check(_to_json(body), headers=headers)
 
-    def _finish_check(self, check: Check, outcome: Outcome) -> Verdict:
-        """The rest of `verify`, which may block."""
+    def _finish_check(self, check: Check, outcome: Outcome) -> Attempts[Any]:
+        """The rest of `verify`, after the loop has offered the check to a batch. It may block."""
         sent = self._headers_for(True, check.key or str(uuid.uuid4()), check.trace)
         sent.update(check.headers or ())
-        return as_verdict(
-            self._attempt("POST", VERIFY_PATH, check.body, sent, check=check, outcome=outcome)
-        )
+        return self._attempts("POST", VERIFY_PATH, check.body, sent, check=check, outcome=outcome)
+
+    def _make_check(self, check: Check) -> Attempts[Any]:
+        """Like `_finish_check`, for a check that the loop can't offer to a batch."""
+        check.trace = self._trace()
+        return (yield from self._finish_check(check, self._batcher.ask(check)))
 
     def create_key(
         self,

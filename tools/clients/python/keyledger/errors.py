@@ -3,7 +3,8 @@
 from collections.abc import Mapping
 from typing import Any
 
-UNAVAILABLE = (408, 502, 503, 504)
+# The last six are Cloudflare's. Its 525 and 526 are mistakes in TLS, and no outage.
+UNAVAILABLE = frozenset({408, 502, 503, 504, 520, 521, 522, 523, 524, 530})
 
 
 class KeyledgerError(Exception):
@@ -22,4 +23,7 @@ class KeyledgerError(Exception):
 
 
 class Unavailable(KeyledgerError):
-    """No response, or 408, 502, 503 or 504, after all retries. A change may have been made."""
+    """No response, or 408, 502 to 504, 520 to 524 or 530, after all retries.
+
+    A change may have been made.
+    """

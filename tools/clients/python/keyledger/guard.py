@@ -149,6 +149,9 @@ class Guard:
     status matches, the request's checks are taken back, as they are if a later guard denies it or
     fails. The client needs a key for that. `token_from` lists further places for the token, like a
     workspace's `tokenFrom`. By default they are those of the request's earlier guard.
+
+    `token` is a function like `per_request` that returns the token, or None. The guard then reads
+    no other place, so it excludes `token_from`. Later guards don't inherit it.
     """
 
     awaits_callbacks: ClassVar[bool] = False
@@ -167,6 +170,7 @@ class Guard:
         on_error: Callable[[KeyledgerError], object] = log_error,
         refund_on: RefundOn | None = None,
         token_from: Sequence[TokenPlace] | None = None,
+        token: Callable[[Any], str | Awaitable[str | None] | None] | None = None,
         **options: Unpack[VerifyOptions],
     ) -> None:
         if unknown := options.keys() - VerifyOptions.__annotations__.keys():
@@ -179,6 +183,11 @@ class Guard:
             raise ValueError('preflight must be "answer" or "pass"')
         if proxies < 0:
             raise ValueError("proxies must not be negative")
+        if token is not None and not callable(token):
+            raise TypeError(f"token must be a function, not {type(token).__name__}")
+        if token is not None and token_from is not None:
+            raise TypeError("token and token_from exclude each other")
+        check_callback("token", token, may_await=self.awaits_callbacks)
         check_callback("skip", skip, may_await=self.awaits_callbacks)
         check_callback("on_error", on_error, may_await=self.awaits_callbacks)
         # Its result goes to dict.update, which also takes a generator of pairs.
@@ -191,6 +200,7 @@ class Guard:
             raise ValueError(
                 "refund_on needs a client with a key of its own, even on a trusted network"
             )
+        self._find_token = token
         self._places = None if token_from is None else TokenPlaces(token_from)
         self._preflight = preflight_answer(self._places.further_headers if self._places else ())
 
@@ -208,9 +218,12 @@ class Guard:
         places: TokenPlaces | None = None,
         further_tokens: Iterable[str] = (),
         query: bytes = b"",
+        *,
+        token: str | None = None,
     ) -> tuple[str, CheckOptions] | Decision:
         """The token and options to verify, or the decision if it needs no check."""
-        token = token_of(headers)
+        if token is None:
+            token = token_of(headers)
         if places:
             token = only_token([token, *further_tokens])
         # A preflight has the URL of the request that follows, so a token there doesn't count.
@@ -232,11 +245,11 @@ class Guard:
         options["workspace"] = options["workspace"] or self.options["workspace"]
         options["answer"] = True
 
-    def _visit(self, earlier: object) -> Visit:
-        visit = earlier if isinstance(earlier, Visit) and earlier.admits(self) else Visit(self)
+    def _visit(self, earlier: Visit | None) -> Visit:
+        visit = earlier if earlier and earlier.admits(self) else Visit(self, earlier)
         if self._places:
             visit.places = self._places
-        elif isinstance(earlier, Visit):
+        elif earlier:
             visit.places = earlier.places  # also for a request that has to pay again
         return visit
 
@@ -287,7 +300,7 @@ class Guard:
             verdict = verify()
             decision = decision_of(verdict)
         except KeyledgerError as error:
-            return self.without_verdict(error)._replace(error=error, report=self.on_error(error))
+            return self._reported(error)
         if verdict.get("unknownEnvironment") and self._quiet_until <= (now := time.monotonic()):
             self._quiet_until = now + REPORT_SECONDS
             workspace, environment = options["workspace"], options.get("environment")
@@ -296,6 +309,9 @@ class Guard:
             with reporting(mistake):
                 decision = decision._replace(error=mistake, report=self.on_error(mistake))
         return decision
+
+    def _reported(self, error: KeyledgerError) -> Decision:
+        return self.without_verdict(error)._replace(error=error, report=self.on_error(error))
 
     def without_verdict(self, error: KeyledgerError) -> Decision:
         if not isinstance(error, Unavailable):

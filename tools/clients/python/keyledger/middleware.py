@@ -1,15 +1,16 @@
 """Middleware that lets only requests with a valid key through."""
 
 import asyncio
-import asyncio.proactor_events
 import concurrent.futures
 import contextvars
 import functools
 import http.client
+from asyncio.proactor_events import BaseProactorEventLoop
 from collections.abc import Awaitable, Callable, Iterable, MutableMapping
-from typing import Any, AnyStr, cast
+from typing import Any, AnyStr, TypeVar, cast
 from wsgiref.types import StartResponse, WSGIEnvironment
 
+from .attempts import Attempts
 from .callbacks import awaited, synchronous, truth_of
 from .client import CHECK_OPTIONS, CheckOptions, as_verdict
 from .errors import KeyledgerError
@@ -18,15 +19,16 @@ from .overrides import has_stock_checks, is_method
 from .processes import per_process
 from .refund_queue import QUEUES
 from .schema import VerifyAllowed
-from .token_places import KEY_HEADERS, combined, unjoined
-from .visit import VISIT, Visit
+from .token_places import KEY_HEADERS, combined, found_token, unjoined
+from .visit import VISIT, Visit, visit_in
 from .wsgi_response import WatchedResponse
 
 THREADS = 32
 HANDSHAKE_STATUSES = {"websocket.accept": 101, "websocket.close": 403}
-# Batches on the event loop stand in for this, unless a program has replaced it.
+# The ASGI middleware takes the steps of this itself, unless a program has replaced it.
 DECIDE = Guard.decide
 
+Result = TypeVar("Result")
 Message = MutableMapping[str, Any]
 Receive = Callable[[], Awaitable[Message]]
 Send = Callable[[Message], Awaitable[None]]
@@ -82,18 +84,20 @@ class WSGIMiddleware(Guard):
                 headers[name] = unjoined(name, headers[name])
         peer = environ.get("REMOTE_ADDR") or ""
         method = environ["REQUEST_METHOD"]
-        # a2wsgi, which mounts a WSGI application in an ASGI one, passes the scope on.
-        visit = self._visit(environ.get(VISIT) or (environ.get("asgi.scope") or {}).get(VISIT))
-        if places := visit.places:
-            query = environ.get("QUERY_STRING", "").encode("latin-1", "replace")
-            further = places.in_variables(environ)
-            question = self.question(method, headers, peer, places, further, query)
-        else:
-            question = self.question(method, headers, peer)
-        if isinstance(question, Decision):
-            return question
-        token, options = question
+        visit = self._visit(visit_in(environ))
         try:
+            if self._find_token is not None:
+                found = found_token(synchronous("token", self._find_token(environ)))
+                question = self.question(method, headers, peer, token=found)
+            elif places := visit.places:
+                query = environ.get("QUERY_STRING", "").encode("latin-1", "replace")
+                further = places.in_variables(environ)
+                question = self.question(method, headers, peer, places, further, query)
+            else:
+                question = self.question(method, headers, peer)
+            if isinstance(question, Decision):
+                return question
+            token, options = question
             if self.per_request:
                 overrides = synchronous("per_request", self.per_request(environ))
                 options.update(cast(CheckOptions, overrides))
@@ -153,24 +157,27 @@ class ASGIMiddleware(Guard):
             headers[name] = combined(name, headers[name], value) if name in headers else value
         peer = (scope.get("client") or [""])[0]
         method = scope.get("method", "GET") if scope["type"] == "http" else "GET"
-        visit = self._visit(scope.get(VISIT))
-        if places := visit.places:
-            further = places.in_header_lines(scope["headers"])
-            query = scope.get("query_string", b"")
-            question = self.question(method, headers, peer, places, further, query)
-        else:
-            question = self.question(method, headers, peer)
-        if isinstance(question, Decision):
-            return question
-        token, options = question
-        loop = asyncio.get_running_loop()
+        visit = self._visit(visit_in(scope))
         try:
+            if self._find_token is not None:
+                found = found_token(await awaited(self._find_token(scope)))
+                question = self.question(method, headers, peer, token=found)
+            elif places := visit.places:
+                further = places.in_header_lines(scope["headers"])
+                query = scope.get("query_string", b"")
+                question = self.question(method, headers, peer, places, further, query)
+            else:
+                question = self.question(method, headers, peer)
+            if isinstance(question, Decision):
+                return question
+            token, options = question
+            loop = asyncio.get_running_loop()
             if self.per_request:
                 options.update(cast(CheckOptions, await awaited(self.per_request(scope))))
             self._join(visit, token, options)
             if visit.rules:
                 self._refund_reports.loop = loop
-            if self._can_batch(loop, options):
+            if self._is_stock(options):
                 decision = await self._decide_on_loop(loop, token, options)
             else:
                 decision = await self._in_thread(functools.partial(self.decide, token, options))
@@ -183,15 +190,11 @@ class ASGIMiddleware(Guard):
                 log_unreported(decision.error, await awaited(decision.report))
         return decision
 
-    def _can_batch(self, loop: asyncio.AbstractEventLoop, options: CheckOptions) -> bool:
-        client = self.client
+    def _is_stock(self, options: CheckOptions) -> bool:
         return (
             is_method(self.decide, DECIDE, self)
-            and has_stock_checks(client)
-            and not client._traceparent  # it may block
+            and has_stock_checks(self.client)
             and options.keys() <= CHECK_OPTIONS
-            # Windows' default loop can't watch a socket.
-            and not isinstance(loop, asyncio.proactor_events.BaseProactorEventLoop)
         )
 
     async def _decide_on_loop(
@@ -199,10 +202,14 @@ class ASGIMiddleware(Guard):
     ) -> Decision:
         """Leaves to a thread whatever may block: single attempts, and `on_error`."""
         self.complete(options)
-        batcher = self.client._batcher
-        check = self.client._new_check(token, options)
+        client = self.client
+        batcher, check = client._batcher, client._new_check(token, options)
+        waiter = None
         try:
             batcher.active.add(check)
+            # `traceparent` may block, and Windows' default loop can't watch a socket.
+            if client._traceparent or isinstance(loop, BaseProactorEventLoop):
+                return await self._run_attempts(client._make_check(check), options)
             waiter = batcher.add(check, loop)
             outcome = await waiter if waiter else None
             if isinstance(outcome, dict) and outcome["status"] == 200:
@@ -212,15 +219,31 @@ class ASGIMiddleware(Guard):
                         return decision_of(verdict)
                 except KeyledgerError:
                     pass  # `conclude` reports it
-            verify = functools.partial(self.client._finish_check, check, outcome)
-            return await self._in_thread(functools.partial(self.conclude, verify, options))
+            return await self._run_attempts(client._finish_check(check, outcome), options)
         finally:
             batcher.active.discard(check)
-            check.give_up()
+            if waiter:
+                check.give_up()
 
-    def _in_thread(self, decide: Callable[[], Decision]) -> Awaitable[Decision]:
+    async def _run_attempts(self, attempts: Attempts[Any], options: CheckOptions) -> Decision:
+        """Waits on the loop, because checks that slept in the threads would hold up all others."""
+
+        def advance() -> Decision | float:
+            try:
+                return next(attempts)
+            except StopIteration as end:
+                document = end.value
+            except KeyledgerError as error:
+                return self._reported(error)
+            return self.conclude(lambda: as_verdict(document), options)
+
+        while not isinstance(step := await self._in_thread(advance), Decision):
+            await asyncio.sleep(step)
+        return step
+
+    def _in_thread(self, work: Callable[[], Result]) -> Awaitable[Result]:
         context = contextvars.copy_context()
-        return asyncio.get_running_loop().run_in_executor(self.executor, context.run, decide)
+        return asyncio.get_running_loop().run_in_executor(self.executor, context.run, work)
 
     async def __call__(self, scope: Message, receive: Receive, send: Send) -> None:
         if scope["type"] == "lifespan":
@@ -273,9 +296,14 @@ class ASGIMiddleware(Guard):
             await self.app(own, receive, send_with_limits)
         except Exception:  # a cancellation has no status
             if watched:
+                is_unanswered = watched.is_open  # the 500 is sent only after the exception
                 watched.end(500)
+                if watched.should_linger() and not is_unanswered:
+                    await watched.linger_on_loop()
             raise
         finally:
             if watched:
                 watched.end(None)
             scope.update(own)
+        if watched and watched.should_linger():
+            await watched.linger_on_loop()

@@ -13,6 +13,7 @@ class BatchOffer:
 
     def __init__(self) -> None:
         self.checks_max = 0
+        self.is_trusted = False  # whether the node has answered its latest batch
         self._pause = PAUSE_SECONDS_MIN
         self._paused_until = 0.0
 
@@ -24,7 +25,7 @@ class BatchOffer:
         return self.checks_max > 0 and self._paused_until <= time.monotonic()
 
     def failed(self) -> None:
-        now = time.monotonic()
+        self.is_trusted, now = False, time.monotonic()
         if self._paused_until <= now:  # batches that fail together count once
             self._paused_until = now + self._pause
             self._pause = min(2 * self._pause, PAUSE_SECONDS_MAX)

@@ -8,11 +8,15 @@ import logging
 import threading
 import time
 import weakref
+from concurrent.futures import Future
+from typing import TYPE_CHECKING
 
-from .client import Keyledger
 from .errors import KeyledgerError, Unavailable
 from .processes import per_process
 from .refund_reports import RefundReports
+
+if TYPE_CHECKING:
+    from .client import Keyledger
 
 IN_FLIGHT_MAX = 8
 PENDING_MAX = 10_000
@@ -24,7 +28,9 @@ EXIT_SECONDS = 3.0  # the server may take 1.5 s to answer
 class Refund:
     """Made right after the check. `receipt` is None if the server owed one, but sent none."""
 
-    def __init__(self, client: Keyledger, receipt: str | None, reports: RefundReports) -> None:
+    first_attempt: Future[None] | None = None  # only if its request should wait for that
+
+    def __init__(self, client: "Keyledger", receipt: str | None, reports: RefundReports) -> None:
         self.client, self.receipt, self.reports = client, receipt, reports
         # The client's `traceparent`, or a replaced `call`, may read the request's context.
         self.context = contextvars.copy_context()
@@ -71,7 +77,8 @@ class RefundQueue:
     """Of one client, in one process. Its daemon threads end when nothing is left to send."""
 
     def __init__(self) -> None:
-        lock = threading.Lock()
+        # The garbage collector may end a generator, which refunds, in a thread that has the lock.
+        lock = threading.RLock()
         self._has_work, self._has_progress = threading.Condition(lock), threading.Condition(lock)
         self._new: collections.deque[Refund] = collections.deque()
         self._retries: list[Refund] = []  # a heap
@@ -83,6 +90,10 @@ class RefundQueue:
             if self._pending() >= PENDING_MAX:
                 problem = f"{PENDING_MAX} refunds are already waiting"
             elif self._staff(len(self._new) + 1):
+                # During an outage, waiting would only tie up the application's workers.
+                if self._pending() == self._untried:
+                    refund.first_attempt = Future()
+                    refund.first_attempt.set_running_or_notify_cancel()  # no waiter can cancel it
                 self._new.append(refund)
                 self._untried += 1
                 self._has_work.notify()
@@ -96,6 +107,11 @@ class RefundQueue:
         with self._has_progress:
             self._has_progress.wait_for(lambda: not self._untried, deadline - time.monotonic())
             return self._pending()
+
+    def wait_until_empty(self, seconds: float) -> bool:
+        seconds = min(seconds, threading.TIMEOUT_MAX)
+        with self._has_progress:
+            return self._has_progress.wait_for(lambda: not self._pending(), seconds)
 
     def _pending(self) -> int:
         return len(self._new) + len(self._retries) + self._in_flight
@@ -138,14 +154,16 @@ class RefundQueue:
                     heapq.heappush(self._retries, refund)
                     self._has_work.notify_all()
                 self._has_progress.notify_all()
+            if is_new and refund.first_attempt:
+                refund.first_attempt.set_result(None)
 
 
 class Queues:
     """A queue lives as long as its threads, and its refunds keep their client alive."""
 
     @per_process
-    def _lock(self) -> threading.Lock:
-        return threading.Lock()
+    def _lock(self) -> "threading.RLock":
+        return threading.RLock()
 
     @per_process
     def _by_client(self) -> weakref.WeakValueDictionary[int, RefundQueue]:
@@ -155,7 +173,7 @@ class Queues:
     def _reports(self) -> weakref.WeakSet[RefundReports]:
         return weakref.WeakSet()
 
-    def of(self, client: Keyledger) -> RefundQueue:
+    def of(self, client: "Keyledger") -> RefundQueue:
         with self._lock:
             return self._by_client.setdefault(id(client), RefundQueue())
 

@@ -23,7 +23,7 @@ class RefundReports:
     def __init__(self, on_error: Callable[[KeyledgerError], object]) -> None:
         self.loop: asyncio.AbstractEventLoop | None = None  # awaits an async `on_error`
         self._on_error = on_error
-        self._lock = threading.Lock()
+        self._lock = threading.RLock()  # for the same reason as that of RefundQueue
         self._is_resting = threading.Event()  # unless `on_error` is running, or about to
         self._is_resting.set()
         self._count = 0

@@ -1,6 +1,7 @@
 """Where a request carries its token: the standard headers, and the places of `token_from`."""
 
 import functools
+import logging
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TypedDict
@@ -15,6 +16,7 @@ PLACES_MAX = 8
 SIMPLE_CREDENTIALS = re.compile(r'[A-Za-z][A-Za-z0-9-]* +[^\s",]+')
 HTTP_NAME = re.compile(r"[!#$%&'*+.^_`|~0-9A-Za-z-]+")  # of a header or a scheme
 BAD_ESCAPE = re.compile(rb"%(?![0-9A-Fa-f]{2})")
+SURROGATE = re.compile(r"[\ud800-\udfff]")
 
 Headers = Mapping[str, str]  # with names in lower case, and values decoded as Latin-1
 
@@ -75,6 +77,18 @@ def token_of(headers: Headers) -> str:
     return as_token(bearer or plain)
 
 
+def found_token(result: object) -> str:
+    """The token for the result of a guard's `token` function."""
+    if result is None:
+        return ""
+    if not isinstance(result, str):
+        raise TypeError(f"token must return a string or None, not {type(result).__name__}")
+    # keyledger would reject the request itself, instead of denying the token.
+    if len(result) > TOKEN_LENGTH_MAX or (not result.isascii() and SURROGATE.search(result)):
+        return MALFORMED
+    return result
+
+
 def only_token(tokens: Iterable[str]) -> str:
     different = set(tokens) - {""}
     return MALFORMED if len(different) > 1 else "".join(different)
@@ -124,6 +138,11 @@ class TokenPlaces:
         whole = {"x-api-key", *(header for header, scheme in self._headers if not scheme)}
         if any(scheme and header in whole for header, scheme in self._headers):
             raise ValueError("token_from gives a scheme to a header that is also read without one")
+        if any(scheme == "basic" for _, scheme in self._headers):
+            logging.getLogger("keyledger").warning(
+                "token_from has the scheme Basic, but the guard doesn't decode such credentials; "
+                "use the option token, a function that returns the token"
+            )
         self._parameters = {place["query"] for place in places if "query" in place}
 
     def in_header_lines(self, lines: Iterable[tuple[bytes, bytes]]) -> Iterator[str]:

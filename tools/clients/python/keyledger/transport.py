@@ -2,7 +2,9 @@
 
 import collections
 import contextlib
+import functools
 import http.client
+import logging
 import os
 import selectors
 import socket
@@ -67,6 +69,12 @@ def is_unpatched(kind: type) -> bool:
     return kind.__module__ == "http.client"
 
 
+@functools.cache
+def log_no_batches(reason: str) -> None:
+    """The cache lets each reason be logged once."""
+    logging.getLogger("keyledger").info("checks are not batched, because %s", reason)
+
+
 def failure_of(error: BaseException) -> KeyledgerError | None:
     """What a call raises if its connection has raised `error`. None means `error` itself."""
     # A rejected certificate is a configuration error: middleware must not fail open on it.
@@ -82,7 +90,9 @@ def failure_of(error: BaseException) -> KeyledgerError | None:
 class Transport:
     """Safe for threads, and across fork()."""
 
-    def __init__(self, url: str, timeout: float, ssl_context: ssl.SSLContext | None) -> None:
+    def __init__(
+        self, url: str, timeout: float, ssl_context: ssl.SSLContext | None, batch: bool | None
+    ) -> None:
         self.url = urlsplit(url)
         self.unix = self.url.scheme == "unix"
         if not (self.unix or (self.url.scheme in ("http", "https") and self.url.hostname)):
@@ -95,22 +105,30 @@ class Transport:
         self.idle: Pool = collections.deque()
         weakref.finalize(self, close_all, self.idle)
         self.offer = BatchOffer()
+        self._batch = batch
 
-    def is_standard(self) -> bool:
-        """Whether a batch may use the socket directly.
+    def may_batch(self) -> bool:
+        """A batch uses the socket directly.
 
-        That would bypass whatever has patched http.client, such as a tracer or VCR.py, and doesn't
+        That bypasses whatever has patched http.client, such as a tracer or VCR.py, and doesn't
         work with the sockets of gevent or pyOpenSSL.
         """
-        return (
-            socket.socket.__module__ == "socket"
-            and is_unpatched(http.client.HTTPConnection)
+        if self._batch is False:
+            return False
+        has_own_tls = not isinstance(self.ssl_context, ssl.SSLContext | None)
+        if has_own_tls or socket.socket.__module__ != "socket":
+            log_no_batches("the sockets aren't those of the standard library")
+            return False
+        if self._batch or (
+            is_unpatched(http.client.HTTPConnection)
             and (self.url.scheme != "https" or is_unpatched(http.client.HTTPSConnection))
-            and isinstance(self.ssl_context, ssl.SSLContext | None)
-        )
+        ):
+            return True
+        log_no_batches("http.client is patched; with batch=True, batches bypass the patch")
+        return False
 
     def note_offer(self, response: http.client.HTTPResponse) -> None:
-        offer = response.getheader("X-Keyledger-Batch", "") if self.is_standard() else ""
+        offer = response.getheader("X-Keyledger-Batch", "") if self.may_batch() else ""
         self.offer.note(offer.strip())
 
     def host_header(self) -> str:

@@ -1,6 +1,9 @@
 """What the guards of one request share: what it has paid, and what may be refunded."""
 
-from collections.abc import Callable, Collection
+import asyncio
+import concurrent.futures
+from collections.abc import Callable, Collection, Mapping
+from typing import Any
 
 from .callbacks import check_callback, truth_of
 from .client import Paid
@@ -11,6 +14,9 @@ from .token_places import TokenPlaces
 # A key of the ASGI scope or the WSGI environ. A context variable or the scope's `state` would also
 # reach other requests.
 VISIT = "keyledger.visit"
+# After the response, the request's call waits this long for the first attempts of its refunds.
+# Some servers end the process, or freeze it, as soon as all calls have returned.
+LINGER_SECONDS = 0.5
 
 Rule = Callable[[int], object]
 RefundOn = Collection[int] | Callable[[int], bool]
@@ -45,11 +51,15 @@ class Visit:
     _has_ended = False
     _is_refunded = False
 
-    def __init__(self, guard: object) -> None:
+    def __init__(self, guard: object, outer: "Visit | None") -> None:
+        """`outer` is the request whose handler has made this one."""
         self._guards = [guard]
         self._refunds: list[Refund] = []
         self.payments: list[Payment] = []
         self.rules: list[tuple[Rule, RefundReports]] = []
+        # The outer request waits for both, because its response has yet to be sent.
+        self._is_inner = outer is not None
+        self._attempts: list[concurrent.futures.Future[None]] = outer._attempts if outer else []
 
     def __reduce__(self) -> tuple[type, tuple[()]]:
         return object, ()  # a pickled or deep copy of the request has no token and no receipt
@@ -80,30 +90,68 @@ class Visit:
 
     def keep(self, refund: Refund) -> None:
         self._refunds.append(refund)
-        if self._is_refunded:  # a timeout has answered the request during this check
-            self._start_refunds()
+        if self._is_refunded:  # as when a timeout has answered the request during this check
+            self.refund()
 
     def end(self, status: int | None) -> None:
         """Only the first call counts. It never raises, and doesn't wait for the refunds."""
         if self._has_ended:
             return
         self._has_ended, self.is_open = True, False
-        if status is None:
-            return
         # Middleware may drop a denial, and serve the request after all.
-        self._is_refunded = self.is_denied and status >= 300
-        for rule, reports in self.rules:
-            try:
-                self._is_refunded |= truth_of("refund_on", rule(status))
-            except Exception as error:
-                reports.add(f"refund_on raised {type(error).__name__}", error)
-        if self._is_refunded:
-            self._start_refunds()
+        is_due = self.is_denied and (status is None or status >= 300)
+        if status is not None:
+            for rule, reports in self.rules:
+                try:
+                    is_due |= truth_of("refund_on", rule(status))
+                except Exception as error:
+                    reports.add(f"refund_on raised {type(error).__name__}", error)
+        if is_due:
+            self.refund()
 
-    def _start_refunds(self) -> None:
+    def refund(self) -> None:
+        """Starts each refund once, however often it is called."""
+        self._is_refunded = True
         while True:
             try:
                 refund = self._refunds.pop()
             except IndexError:
                 return
             refund.start()
+            if refund.first_attempt:
+                self._attempts.append(refund.first_attempt)
+
+    def should_linger(self) -> bool:
+        return bool(self._attempts) and not self._is_inner
+
+    def linger(self) -> None:
+        concurrent.futures.wait(self._attempts, LINGER_SECONDS)
+
+    async def linger_on_loop(self) -> None:
+        attempts = [asyncio.wrap_future(attempt) for attempt in self._attempts]
+        try:
+            await asyncio.wait(attempts, timeout=LINGER_SECONDS)
+        finally:
+            for attempt in attempts:
+                attempt.cancel()  # the loop may be closed by the time that the attempt ends
+
+
+def visit_in(request: Mapping[str, Any]) -> Visit | None:
+    """Takes an ASGI scope or a WSGI environ."""
+    # a2wsgi, which mounts a WSGI application in an ASGI one, passes the scope on.
+    visit = request.get(VISIT) or (request.get("asgi.scope") or {}).get(VISIT)
+    return visit if isinstance(visit, Visit) else None
+
+
+def refund_request(scope_or_environ: Mapping[str, Any]) -> bool:
+    """Takes the request's checks back, whatever its status, as when a stream fails after its 200.
+
+    It works during and after the response, doesn't wait, and refunds once however often it is
+    called. It returns False, and does nothing, unless a guard of the request has `refund_on`,
+    which may be an empty list.
+    """
+    visit = visit_in(scope_or_environ) if isinstance(scope_or_environ, Mapping) else None
+    if not (visit and visit.rules):
+        return False
+    visit.refund()
+    return True

@@ -1,5 +1,6 @@
-"""Finds out which status the client of a WSGI application gets."""
+"""Finds out which status the client of a WSGI application gets, and when it has been sent."""
 
+import contextlib
 from collections.abc import Callable, Iterable, Iterator, Sized
 from typing import Any
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
@@ -16,16 +17,39 @@ def is_file(body: object, environ: WSGIEnvironment) -> bool:
     return isinstance(body, wrapper) if isinstance(wrapper, type) else hasattr(body, "fileno")
 
 
+def ends_before_close(headers: list[tuple[str, str]], environ: WSGIEnvironment) -> bool:
+    """Whether the client has the whole response by the time that the server closes the body."""
+    if any(name.lower() == "content-length" for name, _ in headers):
+        return True
+    # Otherwise the end is a last chunk, or the end of the connection. Gunicorn sends its last chunk
+    # first, unlike wsgiref, Waitress and uWSGI. An adapter without a server has nothing to send.
+    server = environ.get("SERVER_SOFTWARE", "")
+    return (
+        environ.get("SERVER_PROTOCOL") == "HTTP/1.1"
+        and (not server or server.startswith("gunicorn"))
+        and "uwsgi.version" not in environ
+    )
+
+
+class Pieces(list[bytes]):
+    """Unlike a list, it can be given a `close`. The server still sees its length."""
+
+
 class WatchedResponse:
     """Ends the visit once the status is final, which is when the body begins.
 
     Until then, the application may replace the status, and an exception makes it 500. This object
     stands in for the body only if the visit has refund rules and the body has yet to be produced.
+    Closing the body waits for the request's refunds, unless the client would have to wait too.
     """
 
     _status: str | None = None
     _body: Iterable[bytes] = ()
     _chunks: Iterator[bytes] | None = None
+    _has_begun = False
+    _has_failed = False
+    _headers: list[tuple[str, str]]
+    _environ: WSGIEnvironment
 
     def __init__(self, visit: Visit, start_response: StartResponse) -> None:
         self._visit, self._start_response = visit, start_response
@@ -38,6 +62,7 @@ class WatchedResponse:
     ) -> Write:
         write = self._start_response(status, headers, exc_info)
         self._status, self._visit.is_open = status, False
+        self._headers = headers
         if not self._visit.rules:
             return write
 
@@ -50,7 +75,7 @@ class WatchedResponse:
     def run(
         self, app: WSGIApplication, environ: WSGIEnvironment, start_response: StartResponse
     ) -> Iterable[bytes]:
-        visit = self._visit
+        visit, self._environ = self._visit, environ
         visit.is_watched = True
         try:
             body = app(environ, start_response)
@@ -62,9 +87,20 @@ class WatchedResponse:
             return body
         if self._status and (isinstance(body, Sized) or is_file(body, environ)):
             self._end()
-            return body
+            return self._lingering(body) if self._should_linger() else body
         self._body = body
         return self
+
+    def _lingering(self, body: Iterable[bytes]) -> Iterable[bytes]:
+        """A file must remain the same object, or the server wouldn't use sendfile."""
+        if type(body) in (list, tuple):
+            body = Pieces(body)
+        elif not is_file(body, self._environ):
+            return body
+        close = getattr(body, "close", None)
+        with contextlib.suppress(AttributeError):  # its class may be written in C
+            body.close = lambda: self._close(close)  # type: ignore[attr-defined]
+        return body
 
     def __iter__(self) -> Iterator[bytes]:
         return self
@@ -78,16 +114,30 @@ class WatchedResponse:
             self._end()
             raise
         except BaseException:
+            self._has_failed = True
             self._visit.end(500)
             raise
         if self._status:
+            self._has_begun = True
             self._end()
         return chunk
 
     def close(self) -> None:
         self._end()
-        if close := getattr(self._body, "close", None):
-            close()
+        self._close(getattr(self._body, "close", None))
+
+    def _close(self, close_body: Callable[[], object] | None) -> None:
+        if close_body:
+            close_body()  # first, because a generator may refund in its `finally`
+        if self._should_linger():
+            self._visit.linger()
+
+    def _should_linger(self) -> bool:
+        if not (self._visit.should_linger() and self._status):
+            return False
+        if self._has_failed:
+            return self._has_begun  # otherwise the server has yet to send its 500
+        return ends_before_close(self._headers, self._environ)
 
     def _end(self) -> None:
         code = (self._status or "")[:3]
