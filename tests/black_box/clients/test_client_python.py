@@ -2,21 +2,25 @@
 
 import functools
 import json
+import os
 import pathlib
+import signal
 import sys
 import tempfile
 import unittest.mock
 
 from gateways.preflights import PERMISSION, PREFLIGHT, cors_headers
+from harness.budget import LONG
 from harness.cases import LedgerCase
 from harness.certificates import Certificates
-from harness.program import ROOT
+from harness.program import ROOT, START_SECONDS, eventually
 
 from clients import client_cases
 from clients.client_batch_cases import BatchCases
 from clients.client_customer_cases import UnsetCursorCases
 from clients.client_driver import repository_of, run
 from clients.client_lease_cases import LeaseCases
+from clients.client_life_cases import LifeCases, ShutdownCases
 from clients.client_stack_cases import StackCases, StackClientCases
 from clients.client_stale_cases import StaleBatchCases
 from clients.client_transport_cases import TransportCases
@@ -88,6 +92,8 @@ with mock.patch.object(transport, "send", autospec=True, side_effect=transport.s
         asyncio.run(visit(300))
 print(len(passed), singly.call_count)
 """
+# The cases that depend on the framework or the server.
+TABLE = (LifeCases, StackCases, StaleBatchCases, BatchCases, client_cases.GuardCases)
 scratch = None
 
 
@@ -124,7 +130,13 @@ def with_frameworks(framework):
 
 
 class Python(
-    StackClientCases, client_cases.ClientCases, UnsetCursorCases, TransportCases, LedgerCase
+    LifeCases,
+    ShutdownCases,
+    StackClientCases,
+    client_cases.ClientCases,
+    UnsetCursorCases,
+    TransportCases,
+    LedgerCase,
 ):
     readme = ROOT / FOLDER / "README.md"
     language = "python"
@@ -200,7 +212,7 @@ class Python(
             self.assertEqual(printed, "603 0\n", url)
 
     def test_flask_and_django(self):
-        for framework in ("flask", "django"):
+        for framework in ("flask", "django-gunicorn", "django-uvicorn"):
             with (
                 self.subTest(framework),
                 unittest.mock.patch.object(
@@ -232,7 +244,7 @@ class PythonLeases(LeaseCases, LedgerCase):
     driver_command = Python.driver_command
 
 
-class FastApi(StackCases, StaleBatchCases, BatchCases, client_cases.GuardCases, LedgerCase):
+class FastApi(ShutdownCases, *TABLE, LedgerCase):
     @classmethod
     def driver_command(cls):
         return with_frameworks("fastapi")
@@ -259,12 +271,70 @@ class Flask(StackCases, LedgerCase):
         return with_frameworks("flask")
 
 
+class MountedInFastApi(ShutdownCases, LedgerCase):
+    @classmethod
+    def driver_command(cls):
+        return with_frameworks("mounted")
+
+
+class DjangoUnderUvicorn(ShutdownCases, *(TABLE if LONG else ()), LedgerCase):
+    adds_applications = False  # a process has one set of Django's settings
+    hang_up_cancels = True
+
+    @classmethod
+    def driver_command(cls):
+        return with_frameworks("django-uvicorn")
+
+
+class DjangoUnderGunicorn(ShutdownCases, *(TABLE if LONG else ()), LedgerCase):
+    adds_applications = False
+
+    @classmethod
+    def driver_command(cls):
+        return with_frameworks("django-gunicorn")
+
+    def start_driver(self, settings):
+        """Pausing the driver also pauses its worker."""
+        driver = super().start_driver(settings)
+        pid, signal_master = driver.child.process.pid, driver.child.signal
+        children = pathlib.Path(f"/proc/{pid}/task/{pid}/children")
+        worker = int(eventually(children.read_text, START_SECONDS, "the worker"))
+
+        def signal_both(number):
+            if number in (signal.SIGSTOP, signal.SIGCONT):
+                os.kill(worker, number)
+            signal_master(number)
+
+        driver.child.signal = signal_both
+        return driver
+
+
+class FrozenFunction(ShutdownCases, LedgerCase):
+    @classmethod
+    def driver_command(cls):
+        return with_frameworks("function")
+
+    def stop(self, driver):
+        """Lambda freezes a process after its response, and may discard it without a thaw."""
+        driver.child.pause()
+        driver.child.end()
+
+
+class FrozenFunctionThatWaits(FrozenFunction):
+    @classmethod
+    def driver_command(cls):
+        return with_frameworks("waiting-function")
+
+
 class WithoutServer(unittest.TestCase):
     def test_guards_in_frameworks_share_a_request_and_see_its_final_status(self):
         run(*python_with_frameworks(), DRIVERS / "python_visits.py")
 
     def test_refunds_in_the_background(self):
         run(installed("package") / "bin" / "python", DRIVERS / "python_refunds.py")
+
+    def test_a_call_waits_for_its_refunds_only_when_the_response_is_complete(self):
+        run(*python_with_frameworks(), DRIVERS / "python_lingering.py")
 
     def test_responses_are_read_as_http_client_reads_them(self):
         run(installed("package") / "bin" / "python", DRIVERS / "python_responses.py")

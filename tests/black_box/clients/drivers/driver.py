@@ -1,26 +1,26 @@
-"""The Python driver of client_cases.py and client_stack_cases.py.
+"""The Python driver of client_cases.py, client_stack_cases.py and client_life_cases.py.
 
-Its argument is wsgi, flask, django or fastapi.
+Its argument is one of RUNTIMES.
 With fastapi, the setting `cors` puts Starlette's CORS middleware "inside" or "outside" the guard.
 """
 
 import asyncio
 import functools
+import http.client
 import importlib.util
 import json
 import os
-import socket
-import socketserver
 import sys
 import threading
-import wsgiref.simple_server
 
+import keyledger
 from keyledger import ASGIMiddleware, Keyledger, KeyledgerError, Unavailable, WSGIMiddleware
+from python_servers import as_function, with_gunicorn, with_uvicorn, with_wsgiref
 
 settings = json.loads(os.environ["DRIVER"])
-retries = {"retries": settings["retries"]} if "retries" in settings else {}
+sending = {name: settings[name] for name in ("timeout", "retries", "batch") if name in settings}
 trace = {"traceparent": lambda: settings["traceparent"]} if "traceparent" in settings else {}
-kl = Keyledger(settings["url"], settings["token"], timeout=settings["timeout"], **retries, **trace)
+kl = Keyledger(settings["url"], settings["token"], **sending, **trace)
 errors, handled, holds = [], [], {}
 options = settings["check"] | {
     "on_error": errors.append,
@@ -31,6 +31,9 @@ if "onUnavailable" in settings:
     options["on_unavailable"] = settings["onUnavailable"]
 if "preflight" in settings:
     options["preflight"] = settings["preflight"]
+if settings.get("ownTransport"):
+    putrequest = http.client.HTTPConnection.putrequest
+    http.client.HTTPConnection.putrequest = lambda *given, **named: putrequest(*given, **named)  # noqa: PLW0108
 
 
 def handle(key):
@@ -46,55 +49,85 @@ def fail(*_):
     raise RuntimeError("a planned failure")
 
 
-def pieces_that_break():
+def header_of(request, name):
+    """`request` is a scope or an environ."""
+    if "wsgi.input" in request:
+        return request.get("HTTP_" + name.upper().replace("-", "_"))
+    value = dict(request["headers"]).get(name.lower().encode())
+    return None if value is None else value.decode("latin-1")
+
+
+def refund_if_asked(request):
+    if header_of(request, "X-Test-Refund"):
+        for _ in range(2):
+            keyledger.refund_request(request)
+
+
+def pieces_that_break(request):
     yield b"a"
+    refund_if_asked(request)
     fail()
 
 
-def handle_in_stack(key, header):
-    """The status, and the pieces of the body."""
-    document = handle(key)
-    if name := header("X-Test-Hold"):
+def handle_in_stack(key, request):
+    """The status, and the pieces of the body: a list, unless they are to be streamed."""
+    body = json.dumps(handle(key)).encode()
+    if name := header_of(request, "X-Test-Hold"):
         hold(name).wait()
-    if header("X-Test-Throw"):
+    if header_of(request, "X-Test-Throw"):
         fail()
-    if header("X-Test-Break"):
-        return 200, pieces_that_break()
-    return int(header("X-Test-Status") or 200), [json.dumps(document).encode()]
+    if header_of(request, "X-Test-Break"):
+        return 200, pieces_that_break(request)
+    refund_if_asked(request)
+    if header_of(request, "X-Test-Stream"):
+        return 200, iter([body[:1], body[1:]])
+    return int(header_of(request, "X-Test-Status") or 200), [body]
 
 
-def guarded(app, given):
+def guarded(middleware, app, given):
     client, rule = kl, given.get("refundOn")
     if own := given.get("client"):
-        client = Keyledger(own["url"], own["token"], timeout=settings["timeout"], **retries)
+        client = Keyledger(own["url"], own["token"], **sending)
     if isinstance(rule, dict):
         rule = range(rule["from"], 600).__contains__
-    return (ASGIMiddleware if sys.argv[1] == "fastapi" else WSGIMiddleware)(
+    name = given.get("tokenHeader")
+    return middleware(
         app,
         client,
         on_error=errors.append,
         on_unavailable=given.get("onUnavailable", "deny"),
         refund_on=fail if rule == "throw" else rule,
         token_from=given.get("tokenFrom"),
+        **({"token": functools.partial(header_of, name=name)} if name else {}),
         **given["check"],
     )
 
 
-def stacks_around(handler):
+def stacks_around(middleware, handler):
+    add_guard = functools.partial(guarded, middleware)
     return {
-        f"/stacks/{name}": functools.reduce(guarded, reversed(guards), handler)
+        f"/stacks/{name}": functools.reduce(add_guard, reversed(guards), handler)
         for name, guards in settings.get("stacks", {}).items()
     }
 
 
 def with_wsgi_stacks(app, handler):
-    stacks = stacks_around(handler)
+    stacks = stacks_around(WSGIMiddleware, handler)
     return lambda environ, start: stacks.get(environ["PATH_INFO"], app)(environ, start)
+
+
+def with_asgi_stacks(app, handler):
+    stacks = stacks_around(ASGIMiddleware, handler)
+
+    async def dispatch(scope, receive, send):
+        await stacks.get(scope.get("path"), app)(scope, receive, send)
+
+    return dispatch
 
 
 def accepts_guard(given):
     try:
-        guarded(None, given)
+        guarded(WSGIMiddleware, None, given)
     except (TypeError, ValueError):
         return False
     return True
@@ -171,6 +204,7 @@ def perform(text):
         "release": lambda: hold(given["id"]).set() or True,
         "verifyPaid": lambda: verify_paid(given),
         "refundCheck": lambda: asyncio.run(awaited(kl.refund_check_async, given["id"])),
+        "waitForRefunds": lambda: kl.wait_for_refunds(given["units"] / 1000),
         "acceptsGuard": lambda: accepts_guard(body),
         "hookCalls": lambda: len(errors),
         "handlerCalls": lambda: len(handled),
@@ -193,10 +227,7 @@ def wsgi_app():
         return [json.dumps(document).encode()]
 
     def in_stack(environ, start_response):
-        status, pieces = handle_in_stack(
-            environ["keyledger.key"],
-            lambda name: environ.get("HTTP_" + name.upper().replace("-", "_")),
-        )
+        status, pieces = handle_in_stack(environ["keyledger.key"], environ)
         start_response(f"{status} Status", [("Content-Type", "application/json")])
         return pieces
 
@@ -212,26 +243,67 @@ def flask_app():
 
     @app.get("/stacks/<name>")
     def in_stack(name):
-        status, pieces = handle_in_stack(request.environ["keyledger.key"], request.headers.get)
+        status, pieces = handle_in_stack(request.environ["keyledger.key"], request.environ)
         return app.response_class(pieces, status, mimetype="application/json")
 
     app.wsgi_app = with_wsgi_stacks(WSGIMiddleware(app.wsgi_app, kl, **options), app.wsgi_app)
     return app
 
 
-def django_app():
+def configure_django(*urls):
     from django.conf import settings
+
+    settings.configure(ROOT_URLCONF=urls, ALLOWED_HOSTS=["127.0.0.1"])
+
+
+def django_wsgi_app():
     from django.core.wsgi import get_wsgi_application
-    from django.http import JsonResponse
+    from django.http import HttpResponse, JsonResponse, StreamingHttpResponse
     from django.urls import path
 
-    leads = path("leads", lambda request: JsonResponse(handle(request.META["keyledger.key"])))
-    settings.configure(ROOT_URLCONF=(leads,), ALLOWED_HOSTS=["127.0.0.1"])
-    return WSGIMiddleware(get_wsgi_application(), kl, **options)
+    def in_stack(request, name):
+        status, pieces = handle_in_stack(request.META["keyledger.key"], request.META)
+        kind = HttpResponse if isinstance(pieces, list) else StreamingHttpResponse
+        return kind(pieces, "application/json", status)
+
+    configure_django(
+        path("leads", lambda request: JsonResponse(handle(request.META["keyledger.key"]))),
+        path("driver", lambda request: JsonResponse(perform(request.body))),
+        path("stacks/<name>", in_stack),
+    )
+    app = get_wsgi_application()
+    return with_wsgi_stacks(WSGIMiddleware(app, kl, **options), app)
 
 
-def listen_fastapi():
-    import uvicorn
+def django_asgi_app():
+    from asgiref.sync import sync_to_async
+    from django.core.asgi import get_asgi_application
+    from django.http import HttpResponse, JsonResponse, StreamingHttpResponse
+    from django.urls import path
+
+    async def stream(pieces):
+        for piece in pieces:
+            yield piece
+
+    async def in_stack(request, name):
+        scope = request.scope
+        status, pieces = await sync_to_async(handle_in_stack)(scope["state"]["key"], scope)
+        if header_of(scope, "X-Test-Cancel"):
+            await asyncio.Event().wait()
+        if isinstance(pieces, list):
+            return HttpResponse(pieces, "application/json", status)
+        return StreamingHttpResponse(stream(pieces), "application/json", status)
+
+    configure_django(
+        path("leads", lambda request: JsonResponse(handle(request.scope["state"]["key"]))),
+        path("driver", lambda request: JsonResponse(perform(request.body))),
+        path("stacks/<name>", in_stack),
+    )
+    app = get_asgi_application()
+    return with_asgi_stacks(ASGIMiddleware(app, kl, **options), app)
+
+
+def fastapi_app(around_handler=lambda app: app):
     from fastapi import FastAPI, Request
     from fastapi.middleware.cors import CORSMiddleware
     from fastapi.responses import Response, StreamingResponse
@@ -258,37 +330,62 @@ def listen_fastapi():
 
     @behind_stacks.get("/stacks/{name}")
     def in_stack(request: Request):
-        status, pieces = handle_in_stack(request.state.key, request.headers.get)
+        status, pieces = handle_in_stack(request.state.key, request.scope)
         if isinstance(pieces, list):
             return Response(b"".join(pieces), status, media_type="application/json")
         return StreamingResponse(pieces, status)
 
-    stacks = stacks_around(behind_stacks)
-
-    async def dispatch(scope, receive, send):
-        await stacks.get(scope.get("path"), app)(scope, receive, send)
-
-    listener = socket.create_server(("127.0.0.1", 0))
-    listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    server = uvicorn.Server(uvicorn.Config(dispatch, log_level="warning", lifespan="on"))
-    return listener.getsockname()[1], lambda: server.run([listener])
+    return with_asgi_stacks(app, around_handler(behind_stacks))
 
 
-class ThreadingServer(socketserver.ThreadingMixIn, wsgiref.simple_server.WSGIServer):
-    daemon_threads = True
-    request_queue_size = 128
+def mounted_app():
+    """The mounted application and its guards see no lifespan."""
+    from fastapi import FastAPI
+
+    app = FastAPI()
+    app.mount("/", fastapi_app())
+    return app
 
 
-def listen_wsgi(app):
-    server = wsgiref.simple_server.make_server("127.0.0.1", 0, app, ThreadingServer)
-    return server.server_port, server.serve_forever
+def plain_function():
+    from mangum import Mangum
+
+    return Mangum(fastapi_app(), lifespan="off")
 
 
-def listen():
-    """The port, and the function that serves it."""
-    if sys.argv[1] == "fastapi":
-        return listen_fastapi()
-    return listen_wsgi({"wsgi": wsgi_app, "flask": flask_app, "django": django_app}[sys.argv[1]]())
+def waiting_function():
+    """Each 500 is an exception that passes through the guards, which then can't wait."""
+    from mangum import Mangum
+
+    def raising(app):
+        async def handler(scope, receive, send):
+            await (fail if header_of(scope, "X-Test-Status") == "500" else app)(
+                scope, receive, send
+            )
+
+        return handler
+
+    adapter = Mangum(fastapi_app(raising), lifespan="off")
+
+    def function(event, context):
+        try:
+            return adapter(event, context)
+        finally:
+            kl.wait_for_refunds()
+
+    return function
+
+
+RUNTIMES = {
+    "wsgi": lambda: with_wsgiref(wsgi_app()),
+    "flask": lambda: with_wsgiref(flask_app()),
+    "django-gunicorn": lambda: with_gunicorn(django_wsgi_app()),
+    "django-uvicorn": lambda: with_uvicorn(django_asgi_app(), lifespan="auto"),
+    "fastapi": lambda: with_uvicorn(fastapi_app()),
+    "mounted": lambda: with_uvicorn(mounted_app()),
+    "function": lambda: as_function(plain_function()),
+    "waiting-function": lambda: as_function(waiting_function()),
+}
 
 
 def add_application(given):
@@ -297,12 +394,12 @@ def add_application(given):
     spec = importlib.util.spec_from_file_location("application", __file__)
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
-    port, serve = module.listen()
+    port, serve = module.RUNTIMES[sys.argv[1]]()
     threading.Thread(target=serve, daemon=True).start()
     return port
 
 
 if __name__ == "__main__":
-    port, serve = listen()
+    port, serve = RUNTIMES[sys.argv[1]]()
     print("listening", port, flush=True)
     serve()

@@ -7,10 +7,12 @@ import functools
 import http.client
 import http.server
 import json
+import logging
 import os
 import pickle
 import select
 import signal
+import socket
 import threading
 import time
 import unittest
@@ -19,7 +21,9 @@ from unittest import mock
 
 from keyledger import ASGIMiddleware, Keyledger
 from keyledger.batcher import CONNECTORS
+from keyledger.middleware import THREADS
 from keyledger.response_reader import ResponseReader
+from keyledger.transport import log_no_batches
 
 WAIT_SECONDS = 60
 SINGLE, BATCH = "/v1/verify", "/v1/verify:batch"
@@ -34,7 +38,8 @@ def verdict_for(token):
 class StandIn(http.server.BaseHTTPRequestHandler):
     """Allows every token. In a batch, those that begin with "held" wait for `released`.
 
-    While the server `hangs`, nothing is answered.
+    While the server `hangs`, nothing is answered, and while it `drops`, no batch is. A single
+    check of the token "busy" is told to come back much later.
     """
 
     protocol_version = "HTTP/1.1"
@@ -50,6 +55,15 @@ class StandIn(http.server.BaseHTTPRequestHandler):
         if self.server.hangs:
             self.close_connection = True
             self.rfile.read(1)  # until the client hangs up
+            return
+        if self.server.drops and self.path == BATCH:
+            self.close_connection = True
+            return
+        if document.get("token") == "busy":
+            self.send_response(503)
+            self.send_header("Retry-After", str(WAIT_SECONDS))
+            self.send_header("Content-Length", "0")
+            self.end_headers()
             return
         self.send_response(200)
         self.send_header("X-Keyledger-Batch", "256")
@@ -122,7 +136,7 @@ class Batches(unittest.IsolatedAsyncioTestCase):
 
     def new_server(self):
         server = Server(("127.0.0.1", 0), StandIn)
-        server.asked, server.finished, server.hangs = [], [], False
+        server.asked, server.finished, server.hangs, server.drops = [], [], False, False
         server.released, server.abandoned = threading.Event(), threading.Event()
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         self.addCleanup(server.server_close)
@@ -324,6 +338,53 @@ class Batches(unittest.IsolatedAsyncioTestCase):
             with mock.patch.object(kind, name, wrapped(getattr(kind, name))):
                 await visit_all(guard, numbered(3))
             self.assertEqual([path for path, _ in self.requests()], [SINGLE] * 3, name)
+
+    async def test_a_patch_is_logged_once_and_the_switch_overrides_only_that_of_http_client(self):
+        class Cooperative(socket.socket):
+            pass
+
+        kind = http.client.HTTPConnection
+        tracer = mock.patch.object(kind, "putrequest", autospec=True, side_effect=kind.putrequest)
+        for patch, batch, path, messages in (
+            (tracer, None, SINGLE, 1),
+            (tracer, True, BATCH, 0),
+            (tracer, False, SINGLE, 0),
+            (mock.patch.object(socket, "socket", Cooperative), True, SINGLE, 1),
+        ):
+            log_no_batches.cache_clear()
+            client = Keyledger(self.url, timeout=WAIT_SECONDS, batch=batch)
+            self.addCleanup(client.close)
+            client._batcher.active.add(None)  # no check is lone
+            with patch, mock.patch.object(logging.getLogger("keyledger"), "info") as info:
+                for _ in range(3):
+                    await visit(ASGIMiddleware(app, client, workspace="acme"), "token")
+            self.assertEqual((self.requests()[-1][0], info.call_count), (path, messages), batch)
+        self.assertRaises(TypeError, Keyledger, self.url, batch="off")
+
+    async def test_a_failed_batch_is_an_attempt_only_after_an_answered_one(self):
+        guard = await self.busy_guard(on_error=lambda _: None)
+        offer = guard.client._nodes.all[0].offer
+        for drops, results, paths in (
+            (True, [503, 503], [BATCH]),
+            (True, ["a", "b"], [BATCH, SINGLE, SINGLE]),
+            (False, ["a", "b"], [BATCH]),
+            (True, [503, 503], [BATCH]),
+        ):
+            self.server.asked.clear()
+            self.server.drops, offer._paused_until = drops, 0
+            self.assertEqual(await visit_all(guard, "ab"), results)
+            self.assertEqual([path for path, _ in self.requests()], paths)
+            keys = {one["idempotencyKey"] for _, checks, _ in self.server.asked for one in checks}
+            self.assertEqual(len(keys), 2)
+
+    async def test_with_traceparent_too_a_retry_waits_without_a_thread(self):
+        client = Keyledger(self.url, timeout=WAIT_SECONDS, traceparent=lambda: None, batch=False)
+        self.addCleanup(client.close)
+        guard = ASGIMiddleware(app, client, workspace="acme")
+        waiting = [asyncio.create_task(visit(guard, "busy")) for _ in range(THREADS + 1)]
+        await until(lambda: len(self.server.asked) == len(waiting))
+        self.assertEqual(await visit(guard, "other"), "other")
+        self.assertFalse(any(task.done() for task in waiting))
 
     async def test_loops_and_threads_share_a_client(self):
         guard = await self.busy_guard()

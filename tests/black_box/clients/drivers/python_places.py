@@ -1,4 +1,4 @@
-"""The details of `token_from` that depend on ASGI and WSGI."""
+"""The details of `token_from` and `token` that depend on ASGI and WSGI."""
 
 import asyncio
 import unittest
@@ -6,7 +6,14 @@ from unittest import mock
 
 from keyledger import ASGIMiddleware, WSGIMiddleware
 from keyledger.token_places import MALFORMED
-from python_stand_ins import Client, asgi_answering, ask_asgi, new_scope, wsgi_answering
+from python_stand_ins import (
+    Client,
+    asgi_answering,
+    ask_asgi,
+    new_environ,
+    new_scope,
+    wsgi_answering,
+)
 
 PLACES = [
     {"header": "api_key"},
@@ -78,6 +85,55 @@ class Places(unittest.TestCase):
         ):
             with self.assertRaisesRegex((TypeError, ValueError), "token_from"):
                 WSGIMiddleware(None, Client(), workspace="acme", token_from=places)
+
+    def test_the_scheme_basic_gives_one_warning(self):
+        places = [{"header": name, "scheme": "BASIC"} for name in ("Authorization", "X-Auth")]
+        with self.assertLogs("keyledger", "WARNING") as logs:
+            WSGIMiddleware(None, Client(), workspace="acme", token_from=places)
+        (warning,) = logs.output
+        self.assertIn("Basic", warning)
+        with self.assertNoLogs("keyledger"):
+            WSGIMiddleware(None, Client(), workspace="acme", token_from=PLACES)
+
+
+class TokenFunction(unittest.TestCase):
+    def test_its_result_is_the_only_token_and_is_not_inherited(self):
+        for result, token in (
+            ("é", "é"),
+            (None, ""),
+            ("", ""),
+            ("a" * 5000, MALFORMED),
+            ("\udc80", MALFORMED),
+        ):
+            client, find = Client(), mock.AsyncMock(return_value=result)
+            inner = ASGIMiddleware(asgi_answering(200), client, workspace="acme")
+            guard = ASGIMiddleware(inner, client, workspace="acme", token=find)
+            asyncio.run(ask_asgi(guard, new_scope()))
+            inner = WSGIMiddleware(wsgi_answering(200), client, workspace="acme")
+            guard = WSGIMiddleware(
+                inner, client, workspace="acme", token=mock.Mock(return_value=result)
+            )
+            guard(new_environ(), mock.Mock())
+            self.assertEqual([check["token"] for check in client.checks], [token, "secret"] * 2)
+
+    def test_a_request_for_which_it_finds_none_may_be_a_preflight(self):
+        client, start = Client(), mock.Mock()
+        environ = new_environ(REQUEST_METHOD="OPTIONS", HTTP_ACCESS_CONTROL_REQUEST_METHOD="PUT")
+        WSGIMiddleware(None, client, workspace="acme", token=lambda _: None)(environ, start)
+        self.assertEqual((start.call_args.args[0], client.checks), ("204 No Content", []))
+
+    def test_bad_functions_and_results_are_refused(self):
+        for options in (
+            {"token": "secret"},
+            {"token": ""},
+            {"token": ask_asgi},
+            {"token": str, "token_from": []},
+        ):
+            with self.assertRaisesRegex(TypeError, "token"):
+                WSGIMiddleware(None, Client(), workspace="acme", **options)
+        for find in (lambda _: b"secret", lambda _: True, lambda _: asyncio.sleep(0, "secret")):
+            guard = WSGIMiddleware(wsgi_answering(200), Client(), workspace="acme", token=find)
+            self.assertRaisesRegex(TypeError, "token", guard, new_environ(), mock.Mock())
 
 
 unittest.main()
