@@ -259,7 +259,7 @@ class Batch:
         if not self._connecting:
             self._read()
         if not self._has_ended:
-            if not self._has_results:
+            if not self._response.status:
                 self._node.offer.failed()
             self._end_because(TimeoutError("timed out"))
 
@@ -273,7 +273,7 @@ class Batch:
             self._end_because(error)
 
     def _end_because(self, cause: BaseException) -> None:
-        if not (self._was_trusted or self._has_results):
+        if not (self._was_trusted or self._response.status):
             self._end(None)  # a proxy may drop only this route, which must not look like an outage
             return
         error = failure_of(cause) or KeyledgerError(0, {"detail": repr(cause)})
