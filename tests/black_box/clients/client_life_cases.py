@@ -47,10 +47,11 @@ def refusing(status, token=None, headers=HTML):
     class Refusing(Relay):
         def answer_check(self, script):
             if token is None or token in self.asked.tokens:
-                self.send_whole(status, headers, b"<html>Error</html>")
+                self.send_whole(self.status, headers, b"<html>Error</html>")
             else:
                 super().answer_check(script)
 
+    Refusing.status = status
     return Refusing
 
 
@@ -171,14 +172,16 @@ class LifeCases(LifeSteps):
     def test_life_a_proxy_that_cannot_reach_its_node_is_an_outage(self):
         key, direct = self.customer(), f"http://127.0.0.1:{self.server.port}"
         alone = self.live(retries=0, onUnavailable="allow")
+        # An open connection keeps its handler, so only the status changes.
+        handler = self.wire.RequestHandlerClass = refusing(520)
         for status in (520, 521, 522, 523, 524, 530):
             with self.subTest(status):
-                self.wire.RequestHandlerClass = refusing(status, headers={"Connection": "close"})
+                handler.status = status
                 self.assertEqual(self.expect(alone.visit(key.token)), {"key": None})
         self.has_key(self.live(url=[self.wire.url, direct]).visit(key.token), key)
         for status in (525, 526):  # the proxy has refused the node's certificate
             with self.subTest(status):
-                self.wire.RequestHandlerClass = refusing(status, headers={"Connection": "close"})
+                handler.status = status
                 self.denied(alone.visit(key.token), 500, "internal")
 
     def test_life_a_retry_does_not_use_a_connection_that_has_fallen_silent(self):
