@@ -31,6 +31,7 @@ FULL = (
     "retention_crashes",
     "gateways",
     "client_go",
+    "client_runtimes",
     "gateway_nodes",
     "gateway_traffic",
     "kubernetes_recipes",

@@ -1,13 +1,6 @@
 """The TypeScript client library: installed as a user would, with each framework, on plain Node."""
 
-import atexit
-import functools
-import json
-import os
-import pathlib
-import shutil
-import tempfile
-import unittest.mock
+import unittest
 
 from harness.cases import LedgerCase
 from harness.program import ROOT
@@ -16,14 +9,21 @@ from clients.client_cases import ClientCases, EarlierMiddlewareCases, GuardCases
 from clients.client_customer_cases import UnsetCursorCases
 from clients.client_driver import Driver, code_blocks, git, repository_of, run
 from clients.client_lease_cases import LeaseCases
+from clients.client_life_cases import LifeCases, ShutdownCases
 from clients.client_stack_cases import StackCases, StackClientCases
+from clients.typescript_project import (
+    FOLDER,
+    LIBRARY,
+    MODULES,
+    README,
+    compiled_project,
+    new_project,
+    scratch,
+    set_up_node,
+    tarball,
+)
 
-FOLDER = "tools/clients/typescript"
-LIBRARY = ROOT / FOLDER
-README = LIBRARY / "README.md"
-PROGRAMS = ROOT / "tests" / "black_box" / "clients" / "drivers" / "typescript"
-MODULES = ROOT / "build" / "client-typescript" / "node_modules"
-PACKED_BYTES_MAX = 38_000  # the licence takes 4 kB
+PACKED_BYTES_MAX = 42_000  # the licence takes 4 kB
 STREAMING_PROGRAM = """
 import { once } from "node:events";
 import express from "express";
@@ -46,53 +46,13 @@ const server = app.listen(0, "127.0.0.1", () => console.log(`listening ${server.
 
 
 def setUpModule():
-    run(LIBRARY / "generate", "--tools")
-    # Nothing else is downloaded, and Node parses these certificates at each start, for 0.25 s.
-    unittest.enterModuleContext(unittest.mock.patch.dict(os.environ))
-    os.environ.pop("NODE_EXTRA_CA_CERTS", None)
-
-
-def scratch():
-    place = pathlib.Path(tempfile.mkdtemp(prefix="keyledger-typescript-"))
-    atexit.register(shutil.rmtree, place, ignore_errors=True)
-    return place
-
-
-def npm(*arguments, cwd):
-    return run("npm", "--no-audit", "--no-fund", "--no-update-notifier", *arguments, cwd=cwd)
-
-
-@functools.cache
-def tarball():
-    place = scratch()
-    return place / npm("pack", "--silent", LIBRARY, cwd=place).strip()
+    set_up_node()
 
 
 def git_url():
     repository = repository_of(FOLDER, scratch())
     git(repository, "subtree", "split", "--prefix", FOLDER, "--branch", "client-typescript")
     return f"git+file://{repository}#client-typescript"
-
-
-def new_project(place, *source):
-    place.mkdir(exist_ok=True)
-    (place / "package.json").write_text(json.dumps({"name": "app", "private": True}))
-    npm("install", *source, cwd=place)
-    return place
-
-
-@functools.cache
-def compiled_project():
-    """A project with the package, and the test programs compiled against its types."""
-    # The frameworks are found in the parent folder, so npm leaves them alone.
-    parent = scratch()
-    project = new_project(parent / "app", tarball())
-    (parent / "node_modules").symlink_to(MODULES)
-    shutil.copytree(PROGRAMS, project, dirs_exist_ok=True)
-    (project / "example.mts").write_text(code_blocks(README, "js")[0])
-    options = ("--strict", "--target", "es2022", "--module", "nodenext", "--skipLibCheck")
-    run(MODULES / ".bin" / "tsc", *options, *project.glob("*.mts"), cwd=project)
-    return project
 
 
 class Package(unittest.TestCase):
@@ -134,6 +94,7 @@ class Framework:
 
 class Fetch(Framework, StackClientCases, ClientCases, UnsetCursorCases, LedgerCase):
     framework = "fetch"
+    hang_up_cancels = True
     readme = README
     language = "js"
     sources = ("package", "folder", "git")
@@ -163,11 +124,23 @@ class FetchLeases(Framework, LeaseCases, LedgerCase):
     framework = "fetch"
 
 
-class Adapter(Framework, StackCases, GuardCases, EarlierMiddlewareCases):
+class FetchLife(Framework, LifeCases, ShutdownCases, LedgerCase):
+    framework = "fetch"
+    hang_up_cancels = True
+
+
+class Adapter(Framework, StackCases, LifeCases, ShutdownCases, GuardCases, EarlierMiddlewareCases):
     # These test code that all frameworks share, and start several drivers: Fetch runs them.
     test_a_misconfigured_application_never_fails_open = None
     test_odd_headers_are_denied_even_when_failing_open = None
     test_verify_options_are_passed_on = None
+    # FetchLife runs these, which concern only the client.
+    test_life_a_stalled_process_reads_what_has_arrived = None
+    test_life_checks_that_wait_for_a_retry_hold_up_no_other = None
+    test_life_a_proxy_that_cannot_reach_its_node_is_an_outage = None
+    test_life_a_retry_does_not_use_a_connection_that_has_fallen_silent = None
+    test_life_batches_pass_the_programs_own_code_only_if_it_says_so = None
+    test_life_a_dropped_batch_is_no_attempt_until_the_node_has_answered_one = None
 
 
 class Express(Adapter, LedgerCase):
@@ -189,6 +162,13 @@ class Express(Adapter, LedgerCase):
 
 class Connect(Adapter, LedgerCase):
     framework = "connect"
+    # It has the other transport, which reads and closes connections in its own way.
+    test_life_a_stalled_process_reads_what_has_arrived = (
+        LifeCases.test_life_a_stalled_process_reads_what_has_arrived
+    )
+    test_life_a_retry_does_not_use_a_connection_that_has_fallen_silent = (
+        LifeCases.test_life_a_retry_does_not_use_a_connection_that_has_fallen_silent
+    )
 
 
 class Fastify(Adapter, LedgerCase):
@@ -197,3 +177,4 @@ class Fastify(Adapter, LedgerCase):
 
 class Hono(Adapter, LedgerCase):
     framework = "hono"
+    hang_up_cancels = True

@@ -1,149 +1,54 @@
-// The driver of client_cases.py, for the framework that its argument names. It is compiled with
-// `tsc --strict` against the installed package, so it tests the library's types too.
-import { randomUUID } from "node:crypto";
+// The driver of client_cases.py on Node, for the framework that its argument names. The drivers are
+// compiled with `tsc --strict` against the installed package, so they test the library's types too.
 import { once } from "node:events";
 import http, { createServer } from "node:http";
-import type { Server } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import https from "node:https";
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
-import { Keyledger, KeyledgerError, UnavailableError } from "keyledger";
-import { expressGuard, fastifyGuard, guard, honoGuard, keyOf, nodeFetch } from "keyledger";
-import type { GuardOptions } from "keyledger";
-import { brokenBody, fetchResponse, gate, obey, optionsOf, respond } from "./stacks.mjs";
+import { expressGuard, fastifyGuard, honoGuard, keyOf, nodeFetch } from "keyledger";
+import type { Application } from "./application.mjs";
+import { application } from "./application.mjs";
+import { fetchHandler } from "./fetch_handler.mjs";
+import { JSON_TYPE, fetchResponse, obey } from "./stacks.mjs";
 
-const settings = JSON.parse(process.env.DRIVER!);
-const { url, token, retries, check, onUnavailable, proxies, preflight } = settings;
-const earlierHeaders = Object.entries<string>(settings.earlierHeaders ?? {});
-const traceparent = settings.traceparent && (() => settings.traceparent);
-const timeout = 1000 * settings.timeout;
-// Connect and Express share their middleware, so one of them tests the other transport.
-const transport = process.argv[2] === "connect" ? nodeFetch(http) : undefined;
-const shared = { retries, traceparent, timeout, fetch: transport };
-const client = new Keyledger({ url, token, ...shared });
-let hookCalls = 0;
-const onError = () => hookCalls++;
-const options: GuardOptions<unknown> = { ...check, onUnavailable, proxies, preflight, onError };
-let handlerCalls = 0;
-
-function handle(key: unknown): object {
-  handlerCalls++;
-  return { key };
-}
-
-/** The path of each stack, and the arguments of its guards. */
-const stacks = Object.entries<any[]>(settings.stacks ?? {}).map(([name, specs]) => ({
-  path: `/stacks/${name}`,
-  guards: specs.map(argumentsOf),
-}));
-
-function argumentsOf(spec: any) {
-  const own = spec.client ? new Keyledger({ ...spec.client, ...shared }) : client;
-  return [own, optionsOf(spec, onError)] as const;
-}
-
-function acceptsGuard(spec: object): boolean {
+async function respond(request: IncomingMessage, response: ServerResponse, result: object) {
+  const { status, body, pieces } = await obey(request, result);
+  response.statusCode = status;
+  response.setHeader("Content-Type", JSON_TYPE);
+  if (!pieces) return void response.end(body);
   try {
-    expressGuard(...argumentsOf(spec));
-    return true;
-  } catch (error) {
-    if (error instanceof TypeError) return false;
-    throw error;
+    for await (const piece of pieces) await new Promise((sent) => response.write(piece, sent));
+    response.end();
+  } catch {
+    response.destroy();
   }
 }
 
-/** Under a new URL this module runs again, while its imports stay loaded. */
-async function addApplication(given: object): Promise<number> {
-  process.env.DRIVER = JSON.stringify(given);
-  return (await import(`${import.meta.url}?${randomUUID()}`)).port;
-}
-
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const found = [];
-  for await (const item of items) found.push(item);
-  return found;
-}
-
-async function perform(order: any): Promise<object> {
-  const { id, workspace, body, query, idempotencyKey, ifMatch, cost, units, paid, receipt } = order;
-  const operations: Record<string, () => unknown> = {
-    verify: () => client.verify(order.token, body),
-    verifyPaid: () => client.verify(order.token, body, { paid, receipt }),
-    refundCheck: () => client.refundCheck(id),
-    release: () => (gate(id).open(), true),
-    acceptsGuard: () => acceptsGuard(body),
-    createKey: () => client.keys.create(workspace, body, { idempotencyKey }),
-    getKey: () => client.keys.get(id),
-    updateKey: () => client.keys.update(id, body, { ifMatch }),
-    rotateKey: () => client.keys.rotate(id, body),
-    revokeKey: () => client.keys.revoke(id, body),
-    listKeys: () => all(client.keys.list(workspace, query)),
-    createAccount: () => client.accounts.create(workspace, body),
-    listAccounts: () => all(client.accounts.list(workspace, query)),
-    updatePortal: () => client.portal.update(workspace, body),
-    openPortal: () => client.portalSessions.create(workspace, body),
-    charge: () => client.charge(id, { cost }, { idempotencyKey }),
-    credit: () => client.credit(id, { units }, { idempotencyKey }),
-    refund: () => client.refund(id, { cost }, { idempotencyKey }),
-    suspend: () => client.accounts.suspend(id, body),
-    resume: () => client.accounts.resume(id, body),
-    createPlan: () => client.plans.create(workspace, body),
-    getPlan: () => client.plans.get(workspace, id),
-    updatePlan: () => client.plans.update(workspace, id, body, { ifMatch }),
-    deletePlan: () => client.plans.delete(workspace, id).then(() => null),
-    listPlans: () => all(client.plans.list(workspace)),
-    findKeys: () => client.keys.find(workspace, body.texts),
-    updateKeys: () => client.keys.updateMany(workspace, body),
-    refusals: () => client.usage.refusals(workspace, query),
-    streamUsage: () => client.usage.stream(workspace, {}, (row) => client.keys.get(row.keyId!)),
-    rankUsage: () => client.usage.rank(workspace, query),
-    exportUsage: () => client.usage.export(workspace, query),
-    setCustomer: () => client.customers.set(workspace, id, body),
-    getCustomer: () => client.customers.get(workspace, id),
-    updateCustomer: () => client.customers.update(workspace, id, body, { ifMatch }),
-    suspendCustomer: () => client.customers.suspend(workspace, id),
-    resumeCustomer: () => client.customers.resume(workspace, id),
-    closeCustomer: () => client.customers.close(workspace, id),
-    creditCustomer: () => client.customers.credit(workspace, id, { units }, { idempotencyKey }),
-    chargeCustomer: () => client.customers.charge(workspace, id, { cost }, { idempotencyKey }),
-    refundCustomer: () => client.customers.refund(workspace, id, { cost }, { idempotencyKey }),
-    listCustomers: () => all(client.customers.list(workspace, query)),
-    customerStatements: () => client.customers.statements(workspace, id, query),
-    listStatements: () => client.statements.list(workspace, query),
-    call: () => client.call(order.method, order.path, { body }),
-    hookCalls: () => hookCalls,
-    handlerCalls: () => handlerCalls,
-    addApplication: () => addApplication(body),
-  };
-  try {
-    return { result: await operations[order.op]() };
-  } catch (error) {
-    if (!(error instanceof KeyledgerError)) throw error;
-    const { status, code, rule = null } = error;
-    return { error: { unavailable: error instanceof UnavailableError, status, code, rule } };
-  }
-}
-
-const frameworks: Record<string, () => Promise<Server>> = {
-  async fetch() {
+const frameworks: Record<string, (app: Application) => Promise<Server>> = {
+  async fetch(app) {
     const { createAdaptorServer } = await import("@hono/node-server");
-    const leads = guard(client, options, (_, key, _peer: unknown) => Response.json(handle(key)));
-    const routes = new Map<string, typeof leads>();
-    for (const { path, guards } of stacks) {
-      let handler = guard(...guards.at(-1)!, (request, key, _peer: unknown) =>
-        fetchResponse(request, handle(key)));
-      for (const outer of guards.slice(0, -1).reverse()) {
-        const inner = handler;
-        handler = guard(...outer, (request, _key, peer: unknown) => inner(request, peer));
-      }
-      routes.set(path, handler);
-    }
-    const fetch = async (request: Request, connection: unknown) =>
-      request.url.endsWith("/driver")
-        ? Response.json(await perform(await request.json()))
-        : (routes.get(new URL(request.url).pathname) ?? leads)(request, connection);
+    const fetch = fetchHandler(app);
     return createAdaptorServer({ fetch, overrideGlobalObjects: false }) as Server;
   },
-  async express() {
+  // A serverless function gets a whole request and returns a whole response. A hang-up doesn't
+  // reach it, and it may be frozen as soon as it has returned.
+  async function(app) {
+    const { createAdaptorServer } = await import("@hono/node-server");
+    const handler = fetchHandler(app);
+    const fetch = async (request: Request) => {
+      const { url, method, headers } = request;
+      const body = method === "POST" ? await request.text() : null;
+      try {
+        const response = await handler(new Request(url, { method, headers, body }));
+        return new Response(await response.arrayBuffer(), response);
+      } finally {
+        await app.waitForRefunds();
+      }
+    };
+    return createAdaptorServer({ fetch, overrideGlobalObjects: false }) as Server;
+  },
+  async express({ client, options, stacks, earlierHeaders, handle, perform }) {
     const { default: express } = await import("express");
     const app = express();
     app.use((_request, response, next) => {
@@ -161,7 +66,7 @@ const frameworks: Record<string, () => Promise<Server>> = {
     });
     return createServer(app);
   },
-  async connect() {
+  async connect({ client, options, stacks, earlierHeaders, handle, perform }) {
     const { default: connect } = await import("connect");
     const { json } = await import("node:stream/consumers");
     const app = connect();
@@ -179,11 +84,11 @@ const frameworks: Record<string, () => Promise<Server>> = {
     app.use(async (request, response) => {
       const isOrder = request.url === "/driver";
       const result = isOrder ? await perform(await json(request)) : handle(keyOf(request));
-      response.setHeader("Content-Type", "application/json").end(JSON.stringify(result));
+      response.setHeader("Content-Type", JSON_TYPE).end(JSON.stringify(result));
     });
     return createServer(app);
   },
-  async fastify() {
+  async fastify({ client, options, stacks, earlierHeaders, handle, perform }) {
     const { default: fastify } = await import("fastify");
     const app = fastify();
     app.addHook("onRequest", async (_request, reply) => {
@@ -196,16 +101,15 @@ const frameworks: Record<string, () => Promise<Server>> = {
     for (const { path, guards } of stacks) {
       const onRequest = guards.map((one) => fastifyGuard(...one));
       app.all(path, { onRequest }, async (request, reply) => {
-        const result = handle(keyOf(request));
-        const { status, body } = await obey((name) => request.headers[name], result);
-        return status ? reply.code(status).send(body) : reply.send(Readable.from(brokenBody()));
+        const { status, body, pieces } = await obey(request, handle(keyOf(request)));
+        return reply.code(status).type(JSON_TYPE).send(pieces ? Readable.from(pieces) : body);
       });
     }
     app.post("/driver", (request) => perform(request.body));
     await app.ready();
     return app.server;
   },
-  async hono() {
+  async hono({ client, options, stacks, earlierHeaders, handle, perform }) {
     const { createAdaptorServer } = await import("@hono/node-server");
     const { Hono } = await import("hono");
     const app = new Hono();
@@ -217,14 +121,32 @@ const frameworks: Record<string, () => Promise<Server>> = {
     app.all("/leads", (context) => context.json(handle(keyOf(context))));
     for (const { path, guards } of stacks) {
       for (const one of guards) app.use(path, honoGuard(...one));
-      app.all(path, (context) => fetchResponse(context.req.raw, handle(keyOf(context))));
+      app.all(path, (context) => fetchResponse(context, handle(keyOf(context))));
     }
     app.post("/driver", async (context) => context.json(await perform(await context.req.json())));
     return createAdaptorServer(app) as Server;
   },
 };
 
-const server = await frameworks[process.argv[2]]();
-await once(server.listen(0, "127.0.0.1"), "listening");
-export const { port } = server.address() as AddressInfo;
+const framework = process.argv[2];
+// Connect and Express share their middleware, so one of them tests the other transport.
+const transport = (url: string) =>
+  framework === "connect" ? nodeFetch(url.startsWith("https:") ? https : http) : undefined;
+
+async function serve(settings: any) {
+  const app = application(settings, {
+    fetch: transport(String(settings.url)),
+    addApplication: async (given) => (await serve(given)).port,
+  });
+  const server = await frameworks[framework](app);
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return { app, server, port: (server.address() as AddressInfo).port };
+}
+
+const { app, server, port } = await serve(JSON.parse(process.env.DRIVER!));
+process.once("SIGTERM", () =>
+  server.close(async () => {
+    await app.waitForRefunds();
+    process.exit();
+  }));
 console.log(`listening ${port}`);
