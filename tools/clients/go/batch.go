@@ -26,7 +26,7 @@ type batch struct {
 	client  Client
 	url     string
 	// The route is known to work: the node had answered its latest batch when this one was sealed,
-	// or it has sent a line of this one.
+	// or its response to this one has begun.
 	isTrusted bool
 
 	// The batcher's mutex guards the rest.
@@ -134,14 +134,12 @@ func (b *batch) send() error {
 		b.batcher.noteFailure(time.Now())
 		return nil
 	}
+	b.isTrusted = true
 	unreadable, err := b.readLines(response)
 	switch {
 	case unreadable != nil:
 		b.batcher.noteFailure(time.Now())
 		b.failAll(func(*question) error { return unreadableError(unreadable) })
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		b.batcher.noteFailure(time.Now())
-		return err // the node has run the checks of a response that was cut
 	case err != nil:
 		return b.fail(a, err)
 	default:
@@ -230,7 +228,7 @@ func (b *batch) answer(q *question, result outcome) {
 	b.batcher.mutex.Lock()
 	defer b.batcher.mutex.Unlock()
 	b.unanswered--
-	b.isTrusted, b.batcher.isAnswering = true, true
+	b.batcher.isAnswering = true
 	b.settle(q, result)
 }
 
