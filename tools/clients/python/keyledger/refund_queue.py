@@ -9,14 +9,11 @@ import threading
 import time
 import weakref
 from concurrent.futures import Future
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from .errors import KeyledgerError, Unavailable
 from .processes import per_process
 from .refund_reports import RefundReports
-
-if TYPE_CHECKING:
-    from .client import Keyledger
 
 IN_FLIGHT_MAX = 8
 PENDING_MAX = 10_000
@@ -25,12 +22,18 @@ BACKOFF_SECONDS_MIN, BACKOFF_SECONDS_MAX = 1.0, 30.0
 EXIT_SECONDS = 3.0  # the server may take 1.5 s to answer
 
 
+class Refunder(Protocol):
+    """The part of a client that refunds use."""
+
+    def refund_check(self, receipt: str) -> object: ...
+
+
 class Refund:
     """Made right after the check. `receipt` is None if the server owed one, but sent none."""
 
     first_attempt: Future[None] | None = None  # only if its request should wait for that
 
-    def __init__(self, client: "Keyledger", receipt: str | None, reports: RefundReports) -> None:
+    def __init__(self, client: Refunder, receipt: str | None, reports: RefundReports) -> None:
         self.client, self.receipt, self.reports = client, receipt, reports
         # The client's `traceparent`, or a replaced `call`, may read the request's context.
         self.context = contextvars.copy_context()
@@ -173,7 +176,7 @@ class Queues:
     def _reports(self) -> weakref.WeakSet[RefundReports]:
         return weakref.WeakSet()
 
-    def of(self, client: "Keyledger") -> RefundQueue:
+    def of(self, client: Refunder) -> RefundQueue:
         with self._lock:
             return self._by_client.setdefault(id(client), RefundQueue())
 
