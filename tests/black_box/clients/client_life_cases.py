@@ -60,6 +60,10 @@ def drop(relay):
     relay.close_connection = True
 
 
+def hang(relay):
+    relay.wait_while(lambda: True)
+
+
 def slow_refund(relay):
     """If the application has ended before the refund gets through, the server never sees it."""
     end = time.monotonic() + SLOW_REFUND_SECONDS
@@ -220,6 +224,16 @@ class LifeCases(LifeSteps):
                 self.assertEqual(visit.answer().status, 401)
         self.assertIn(BATCH, self.wire.routes(token))
         self.assertEqual(driver.do("hookCalls"), 0)
+
+    def test_life_after_a_first_batch_that_hangs_a_check_goes_to_the_next_node(self):
+        direct, held, key = f"http://127.0.0.1:{self.server.port}", self.customer(), self.customer()
+        driver = self.live(url=[self.wire.url, direct], timeout=SHORT_TIMEOUT, retries=0)
+        self.has_key(driver.visit(held.token), held)
+        with self.wire.holding(held.token), self.wire.scripted(hang):
+            driver.begin_visit(held.token)
+            eventually(lambda: self.wire.routes(held.token)[1:], WAIT_SECONDS, "the held check")
+            self.has_key(driver.visit(key.token), key)
+        self.assertEqual(self.wire.routes(key.token), [BATCH])
 
     def test_life_a_token_function_ignores_the_applications_own_bearer_token(self):
         key = self.payer()

@@ -95,6 +95,7 @@ class Workerd(Runtime, *CASES, LedgerCase):
     # Workers never batch.
     test_life_batches_pass_the_programs_own_code_only_if_it_says_so = None
     test_life_a_dropped_batch_is_no_attempt_until_the_node_has_answered_one = None
+    test_life_after_a_first_batch_that_hangs_a_check_goes_to_the_next_node = None
     test_concurrent_requests_to_a_stack_share_batches_and_keep_their_own_bills = None
 
     def setUp(self):

@@ -48,7 +48,13 @@ func (b *batch) run() {
 	}()
 	b.gather()
 	if err := b.send(); err != nil {
-		b.failAll(func(q *question) error { return transportError(q.ctx, err) })
+		b.failAll(func(q *question) error {
+			failure := transportError(q.ctx, err)
+			if !b.isTrusted && errors.Is(failure, ErrUnavailable) {
+				return freeFailure{failure}
+			}
+			return failure
+		})
 	}
 }
 
@@ -110,7 +116,7 @@ func appendItem(out []byte, q *question) []byte {
 	return append(append(out, ','), q.body[1:]...)
 }
 
-// send returns an error only if that counts as an attempt of the checks that still wait. Otherwise
+// send returns an error only if that ends an attempt of the checks that still wait. Otherwise
 // they are sent singly: a proxy may refuse or drop batches alone, and that is no outage.
 func (b *batch) send() error {
 	// The checks began at nearly the same time, so one timer serves them all.
@@ -157,7 +163,8 @@ func (b *batch) fail(a *attempt, err error) error {
 	if !isCancelled && !hasSlowCheck { // these say nothing against batches
 		b.batcher.noteFailure(time.Now())
 	}
-	if !b.isTrusted {
+	// A silent node would cost another timeout, so after one the next node comes first.
+	if !b.isTrusted && a.Err() != context.DeadlineExceeded {
 		return nil
 	}
 	return err

@@ -26,6 +26,11 @@ const (
 // errSendSingly says that a check was not answered in a batch, and that this was no attempt.
 var errSendSingly = errors.New("keyledger: the check needs a request of its own")
 
+// A freeFailure is an attempt that has failed, but uses up no retry.
+type freeFailure struct{ error }
+
+func (f freeFailure) Unwrap() error { return f.error }
+
 // A batcher decides whether a node gets batches, and gathers checks for the next one.
 type batcher struct {
 	mutex       sync.Mutex // also guards the batches, and their questions

@@ -206,6 +206,9 @@ func (c *Client) retry(ctx context.Context, isCheck bool, ask asker) error {
 		if len(order) > 1 { // one node's Retry-After says nothing about the next
 			wait = 0
 		}
+		if _, isFree := err.(freeFailure); isFree {
+			retries++
+		}
 		if !errors.Is(err, ErrUnavailable) || retries <= 0 || wait > c.Timeout {
 			return err
 		}

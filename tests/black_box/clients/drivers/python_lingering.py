@@ -6,7 +6,8 @@ import io
 import threading
 import unittest
 import wsgiref.util
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
+from types import SimpleNamespace
 from typing import Any
 from unittest import mock
 
@@ -25,6 +26,7 @@ from python_stand_ins import (
 
 App = Callable[..., Any]
 SIZED = [("Content-Length", "1")]
+ADAPTED = {"SERVER_PROTOCOL": "HTTP/1.1"}
 
 
 def releasing_in_the_wait(released: threading.Event) -> contextlib.AbstractContextManager:
@@ -85,7 +87,7 @@ class Waiting(Case):
                 start("500 Error", SIZED)
                 return body
 
-            environ = new_environ(**{"wsgi.file_wrapper": wsgiref.util.FileWrapper})
+            environ = new_environ(**ADAPTED, **{"wsgi.file_wrapper": wsgiref.util.FileWrapper})
             given = self.wsgi(app)(environ, mock.Mock())
             self.assertEqual(hasattr(given, "__len__"), hasattr(body, "__len__"))
             self.assertEqual((list(given), self.client.refunds), ([b"a"], []))
@@ -99,7 +101,7 @@ class Waiting(Case):
         released, others = self.hold_refunds(), set(threading.enumerate())
         with mock.patch.object(visits, "LINGER_SECONDS", 0.01), self.assertNoLogs():
             asyncio.run(ask_asgi(self.asgi(asgi_answering(500)), new_scope()))
-            environ = new_environ(SERVER_PROTOCOL="HTTP/1.1")
+            environ = new_environ(**ADAPTED)
             self.wsgi(wsgi_answering(500))(environ, mock.Mock()).close()
             self.assertEqual(self.client.refunds, [])
             released.set()  # the loop is closed by now
@@ -115,35 +117,21 @@ class NotWaiting(Case):
 
     def waits(self, app: App, **variables: str) -> bool:
         self.linger.reset_mock()
-        body = self.wsgi(app)(new_environ(**variables), mock.Mock())
+        body = self.wsgi(app)(new_environ(**ADAPTED | variables), mock.Mock())
         with contextlib.suppress(LookupError):
             list(body)
         getattr(body, "close", bool)()
         return self.linger.called
 
-    def test_a_body_without_a_length_waits_only_where_it_has_ended_by_then(self) -> None:
-        for protocol, server, waits in (
-            ("HTTP/1.1", {}, True),
-            ("HTTP/1.1", {"SERVER_SOFTWARE": "gunicorn/27.0.1"}, True),
-            ("HTTP/1.0", {"SERVER_SOFTWARE": "gunicorn/27.0.1"}, False),
-            ("HTTP/1.1", {"SERVER_SOFTWARE": "WSGIServer/0.2"}, False),
-            ("HTTP/1.1", {"uwsgi.version": "2.0"}, False),
+    def test_the_worker_of_a_wsgi_server_is_free_for_the_next_client(self) -> None:
+        for variables, waits in (
+            ({}, True),
+            ({"SERVER_SOFTWARE": "gunicorn/27.0.1"}, False),
+            ({"uwsgi.version": "2.0"}, False),
         ):
-            variables = server | {"SERVER_PROTOCOL": protocol}
             self.assertIs(self.waits(wsgi_answering(500), **variables), waits, variables)
 
     def test_an_exception_whose_500_has_yet_to_be_sent_is_not_held_back(self) -> None:
-        for pieces in ([], [b"a"]):
-
-            def app(environ: dict, start: App, pieces: list[bytes] = pieces) -> Iterator[bytes]:
-                start("200 OK", SIZED)
-                try:
-                    yield from pieces
-                    raise LookupError
-                finally:
-                    refund_request(environ)
-
-            self.assertIs(self.waits(app), bool(pieces))
         guard = self.asgi(mock.AsyncMock(side_effect=LookupError))
         self.assertRaises(LookupError, asyncio.run, ask_asgi(guard, new_scope()))
         self.on_loop.assert_not_called()
@@ -179,7 +167,7 @@ class HandlersRefund(Case):
         asyncio.run(ask_asgi(self.asgi(asgi_answering(200), refund_on=[]), scope))
         self.wsgi(wsgi_answering(200), refund_on=[])(environ, mock.Mock())
         self.assertEqual(self.refunds(), [])
-        for request in (scope, environ, {"asgi.scope": scope}) * 2:
+        for request in (SimpleNamespace(environ=environ), scope, environ, {"asgi.scope": scope}):
             self.assertIs(refund_request(request), True)
         self.assertCountEqual(self.refunds(), ["receipt-1", "receipt-2"])
 
@@ -189,7 +177,7 @@ class HandlersRefund(Case):
         for request in (environ, new_environ(), {"keyledger.visit": object()}, None, object()):
             self.assertIs(refund_request(request), False)
 
-    def test_it_and_a_later_guards_failure_count_after_a_cancellation(self) -> None:
+    def test_it_counts_after_a_cancellation_but_a_dropped_failure_does_not(self) -> None:
         inner = self.asgi(asgi_answering(200), token=mock.Mock(side_effect=LookupError))
 
         async def refunding(scope: dict, *_: App) -> None:
@@ -204,7 +192,16 @@ class HandlersRefund(Case):
         for app in (refunding, failing):
             asking = ask_asgi(self.asgi(app, refund_on=[]), new_scope())
             self.assertRaises(asyncio.CancelledError, asyncio.run, asking)
-        self.assertCountEqual(self.refunds(), ["receipt-1", "receipt-2"])
+        self.assertEqual(self.refunds(), ["receipt-1"])
+
+    def test_it_spares_a_request_that_the_handler_has_made_with_its_scope(self) -> None:
+        async def streaming(scope: dict, receive: App, send: App) -> None:
+            await asgi_answering(200)(scope, receive, send)
+            await ask_asgi(self.asgi(asgi_answering(200)), scope)
+            refund_request(scope)
+
+        asyncio.run(ask_asgi(self.asgi(streaming), new_scope()))
+        self.assertEqual(self.refunds(), ["receipt-1"])
 
 
 unittest.main()

@@ -11,7 +11,7 @@ import ssl
 from collections.abc import Mapping
 from typing import Any, Protocol
 
-from .errors import KeyledgerError
+from .errors import KeyledgerError, Unavailable
 from .nodes import Nodes
 from .response_reader import ResponseReader
 from .transport import Transport, failure_of, hang_up
@@ -86,6 +86,10 @@ def parse_lines(text: bytes) -> list[Any]:
         except (ValueError, RecursionError):
             parsed.append(None)
     return parsed
+
+
+class FreeFailure(Unavailable):
+    """A failed attempt that uses up no retry."""
 
 
 def copy_of(error: KeyledgerError) -> KeyledgerError:
@@ -273,10 +277,14 @@ class Batch:
             self._end_because(error)
 
     def _end_because(self, cause: BaseException) -> None:
-        if not (self._was_trusted or self._response.status):
-            self._end(None)  # a proxy may drop only this route, which must not look like an outage
-            return
         error = failure_of(cause) or KeyledgerError(0, {"detail": repr(cause)})
+        # A proxy may drop only this route, which must not look like an outage.
+        if not (self._was_trusted or self._response.status):
+            if not isinstance(cause, TimeoutError):
+                self._end(None)
+                return
+            # A silent node would cost another timeout, so the next node comes first.
+            error = FreeFailure(0, error.problem)
         error.__cause__ = cause
         self._end(error)
 

@@ -24,7 +24,16 @@ from urllib.parse import quote, urlencode
 
 from . import schema
 from .attempts import Attempts, run_attempts
-from .batch import ITEM_MEMBERS, PAID_HEADER, RECEIPT_HEADER, REQUIRE_HEADER, Check, Line, Outcome
+from .batch import (
+    ITEM_MEMBERS,
+    PAID_HEADER,
+    RECEIPT_HEADER,
+    REQUIRE_HEADER,
+    Check,
+    FreeFailure,
+    Line,
+    Outcome,
+)
 from .batcher import Batcher
 from .callbacks import check_callback, synchronous
 from .errors import UNAVAILABLE, KeyledgerError, Unavailable
@@ -405,6 +414,7 @@ class Keyledger:
                 if call.path == VERIFY_PATH and response.status == 200:
                     node.note_offer(response)
             elif isinstance(outcome, KeyledgerError):
+                call.retries += isinstance(outcome, FreeFailure)
                 raise outcome
             else:
                 response = _LineResponse(outcome)

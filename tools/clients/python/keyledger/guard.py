@@ -300,7 +300,7 @@ class Guard:
             verdict = verify()
             decision = decision_of(verdict)
         except KeyledgerError as error:
-            return self._reported(error)
+            return self.without_verdict(error)._replace(error=error, report=self.on_error(error))
         if verdict.get("unknownEnvironment") and self._quiet_until <= (now := time.monotonic()):
             self._quiet_until = now + REPORT_SECONDS
             workspace, environment = options["workspace"], options.get("environment")
@@ -309,9 +309,6 @@ class Guard:
             with reporting(mistake):
                 decision = decision._replace(error=mistake, report=self.on_error(mistake))
         return decision
-
-    def _reported(self, error: KeyledgerError) -> Decision:
-        return self.without_verdict(error)._replace(error=error, report=self.on_error(error))
 
     def without_verdict(self, error: KeyledgerError) -> Decision:
         if not isinstance(error, Unavailable):

@@ -229,13 +229,14 @@ class ASGIMiddleware(Guard):
         """Waits on the loop, because checks that slept in the threads would hold up all others."""
 
         def advance() -> Decision | float:
+            ending: concurrent.futures.Future[Any] = concurrent.futures.Future()
             try:
                 return next(attempts)
             except StopIteration as end:
-                document = end.value
+                ending.set_result(end.value)
             except KeyledgerError as error:
-                return self._reported(error)
-            return self.conclude(lambda: as_verdict(document), options)
+                ending.set_exception(error)
+            return self.conclude(lambda: as_verdict(ending.result()), options)
 
         while not isinstance(step := await self._in_thread(advance), Decision):
             await asyncio.sleep(step)
@@ -305,5 +306,7 @@ class ASGIMiddleware(Guard):
             if watched:
                 watched.end(None)
             scope.update(own)
+            if watched and watched.outer:  # a handler has passed its scope on, and may yet refund
+                scope[VISIT] = watched.outer
         if watched and watched.should_linger():
             await watched.linger_on_loop()

@@ -58,7 +58,7 @@ class Visit:
         self.payments: list[Payment] = []
         self.rules: list[tuple[Rule, RefundReports]] = []
         # The outer request waits for both, because its response has yet to be sent.
-        self._is_inner = outer is not None
+        self.outer = outer
         self._attempts: list[concurrent.futures.Future[None]] = outer._attempts if outer else []
 
     def __reduce__(self) -> tuple[type, tuple[()]]:
@@ -98,14 +98,15 @@ class Visit:
         if self._has_ended:
             return
         self._has_ended, self.is_open = True, False
+        if status is None:
+            return
         # Middleware may drop a denial, and serve the request after all.
-        is_due = self.is_denied and (status is None or status >= 300)
-        if status is not None:
-            for rule, reports in self.rules:
-                try:
-                    is_due |= truth_of("refund_on", rule(status))
-                except Exception as error:
-                    reports.add(f"refund_on raised {type(error).__name__}", error)
+        is_due = self.is_denied and status >= 300
+        for rule, reports in self.rules:
+            try:
+                is_due |= truth_of("refund_on", rule(status))
+            except Exception as error:
+                reports.add(f"refund_on raised {type(error).__name__}", error)
         if is_due:
             self.refund()
 
@@ -122,7 +123,7 @@ class Visit:
                 self._attempts.append(refund.first_attempt)
 
     def should_linger(self) -> bool:
-        return bool(self._attempts) and not self._is_inner
+        return bool(self._attempts) and not self.outer
 
     def linger(self) -> None:
         concurrent.futures.wait(self._attempts, LINGER_SECONDS)
@@ -143,14 +144,16 @@ def visit_in(request: Mapping[str, Any]) -> Visit | None:
     return visit if isinstance(visit, Visit) else None
 
 
-def refund_request(scope_or_environ: Mapping[str, Any]) -> bool:
+def refund_request(request: object) -> bool:
     """Takes the request's checks back, whatever its status, as when a stream fails after its 200.
 
-    It works during and after the response, doesn't wait, and refunds once however often it is
-    called. It returns False, and does nothing, unless a guard of the request has `refund_on`,
+    `request` is the ASGI scope or the WSGI environ, or a framework's request that has one. The
+    call works during and after the response, doesn't wait, and refunds once however often it is
+    repeated. It returns False, and does nothing, unless a guard of the request has `refund_on`,
     which may be an empty list.
     """
-    visit = visit_in(scope_or_environ) if isinstance(scope_or_environ, Mapping) else None
+    request = getattr(request, "scope", None) or getattr(request, "environ", request)
+    visit = visit_in(request) if isinstance(request, Mapping) else None
     if not (visit and visit.rules):
         return False
     visit.refund()

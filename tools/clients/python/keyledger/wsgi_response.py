@@ -17,18 +17,10 @@ def is_file(body: object, environ: WSGIEnvironment) -> bool:
     return isinstance(body, wrapper) if isinstance(wrapper, type) else hasattr(body, "fileno")
 
 
-def ends_before_close(headers: list[tuple[str, str]], environ: WSGIEnvironment) -> bool:
-    """Whether the client has the whole response by the time that the server closes the body."""
-    if any(name.lower() == "content-length" for name, _ in headers):
-        return True
-    # Otherwise the end is a last chunk, or the end of the connection. Gunicorn sends its last chunk
-    # first, unlike wsgiref, Waitress and uWSGI. An adapter without a server has nothing to send.
-    server = environ.get("SERVER_SOFTWARE", "")
-    return (
-        environ.get("SERVER_PROTOCOL") == "HTTP/1.1"
-        and (not server or server.startswith("gunicorn"))
-        and "uwsgi.version" not in environ
-    )
+def is_from_adapter(environ: WSGIEnvironment) -> bool:
+    """Whether a real request has come without a WSGI server, as on Lambda or from ASGI."""
+    has_server = "SERVER_SOFTWARE" in environ or "uwsgi.version" in environ
+    return "SERVER_PROTOCOL" in environ and not has_server
 
 
 class Pieces(list[bytes]):
@@ -40,15 +32,14 @@ class WatchedResponse:
 
     Until then, the application may replace the status, and an exception makes it 500. This object
     stands in for the body only if the visit has refund rules and the body has yet to be produced.
-    Closing the body waits for the request's refunds, unless the client would have to wait too.
+
+    Under an adapter, closing the body waits for the request's refunds. A server's workers don't
+    wait, since they would keep the next client waiting. They finish their refunds when they exit.
     """
 
     _status: str | None = None
     _body: Iterable[bytes] = ()
     _chunks: Iterator[bytes] | None = None
-    _has_begun = False
-    _has_failed = False
-    _headers: list[tuple[str, str]]
     _environ: WSGIEnvironment
 
     def __init__(self, visit: Visit, start_response: StartResponse) -> None:
@@ -62,7 +53,6 @@ class WatchedResponse:
     ) -> Write:
         write = self._start_response(status, headers, exc_info)
         self._status, self._visit.is_open = status, False
-        self._headers = headers
         if not self._visit.rules:
             return write
 
@@ -114,11 +104,9 @@ class WatchedResponse:
             self._end()
             raise
         except BaseException:
-            self._has_failed = True
             self._visit.end(500)
             raise
         if self._status:
-            self._has_begun = True
             self._end()
         return chunk
 
@@ -133,11 +121,7 @@ class WatchedResponse:
             self._visit.linger()
 
     def _should_linger(self) -> bool:
-        if not (self._visit.should_linger() and self._status):
-            return False
-        if self._has_failed:
-            return self._has_begun  # otherwise the server has yet to send its 500
-        return ends_before_close(self._headers, self._environ)
+        return self._visit.should_linger() and is_from_adapter(self._environ)
 
     def _end(self) -> None:
         code = (self._status or "")[:3]

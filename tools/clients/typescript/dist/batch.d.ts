@@ -5,6 +5,8 @@ export interface Result {
 	status: number;
 	headers?: Record<string, string>;
 	body?: unknown;
+	/** This failure uses up no retry. */
+	isFree?: boolean;
 }
 export interface Pending {
 	readonly timeout: number;

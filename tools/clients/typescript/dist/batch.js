@@ -66,10 +66,11 @@ export class Batch {
 			this.#fail({ status: 0, body: new Error("the response ended before the check's line") });
 	}
 	onError(cause) {
-		this.#fail(isNetworkFailure(cause) ? this.#failedAttempt(cause) : undefined);
+		const isAttempt = isNetworkFailure(cause) && this.#routeWorks();
+		this.#fail(isAttempt ? { status: 0, body: cause } : undefined);
 	}
-	#failedAttempt(cause) {
-		return this.#isTrusted || this.#hasResponse ? { status: 0, body: cause } : undefined;
+	#routeWorks() {
+		return this.#isTrusted || this.#hasResponse;
 	}
 	#read(text) {
 		const line = parsed(text);
@@ -95,7 +96,7 @@ export class Batch {
 		this.#cleanups.push(() => signal.removeEventListener("abort", cancel));
 	}
 	#expire(timeout) {
-		const result = this.#failedAttempt(new Timeout(timeout));
+		const result = { status: 0, body: new Timeout(timeout), isFree: !this.#routeWorks() };
 		for (const check of this.#unanswered) {
 			if (check && Object.is(check.timeout, timeout))
 				this.#giveUp(check, result);

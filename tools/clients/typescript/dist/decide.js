@@ -79,7 +79,7 @@ export function decider(client, options) {
 	}
 	async function decide(request, incoming, visit) {
 		try {
-			Slots.setLatestVisit(request, visit);
+			Slots.noteVisit(request, visit);
 			if (rule)
 				visit.addRule(rule, (cause) => reportRefund(cause, request));
 			if (tokenFrom)

@@ -43,7 +43,7 @@ export declare function keyOf(request: object): VerifyAllowed | null;
 /**
  * Refunds the checks of a request (in Hono, of a context), as when a stream fails after its 200.
  * That happens in the background, and only once. Returns false if none of the request's guards has
- * `refundOn`, which may be an empty list.
+ * `refundOn`, which may be an empty list, or if the same object has been billed several times.
  */
 export declare function refundRequest(request: object): boolean;
 /** Wraps a Fetch-style handler (Workers, Next.js, Bun, Deno). Further arguments are passed on. */

@@ -8,7 +8,8 @@ export function keyOf(request) {
 }
 export function refundRequest(request) {
 	const { raw, req } = Object(request);
-	const visit = Slots.latestVisit(request) ?? Slots.latestVisit(raw ?? req?.raw);
+	const own = Slots.soleVisit(request);
+	const visit = own === undefined ? Slots.soleVisit(raw ?? req?.raw) : own;
 	if (!visit?.wantsReceipts)
 		return false;
 	visit.refundNow();
@@ -36,23 +37,24 @@ export function guard(client, options, handler) {
 		finally {
 			if (isLent)
 				takeBack(request, visit);
+			noteHangUp(visit, request, status);
 			if (isOutermost)
-				endFetchVisit(visit, request, status);
+				visit.end(status);
 			if (visit.refunds)
 				visit.outlast?.(visit.refunds);
 		}
 	};
 }
-function endFetchVisit(visit, request, status) {
+function noteHangUp(visit, request, status) {
 	const signal = visit.refunds && status >= 400 ? request.signal : undefined;
 	visit.isAbandoned = Boolean(signal?.aborted) && signal.reason?.name !== "TimeoutError";
-	visit.end(status);
 }
 function withLimits(response, headers, visit) {
 	const names = Object.keys(headers);
 	if (names.length === 0 || !(response?.status >= 200))
 		return response;
-	const isUntyped = isBun && response.status !== 204 && !response.headers.has("content-type");
+	const hasBody = response.status !== 204 && Math.floor(response.status / 100) !== 3;
+	const isUntyped = isBun && hasBody && !response.headers.has("content-type");
 	const own = isUntyped ? response : new Response(response.body, response);
 	for (const name of names)
 		own.headers.set(name, visit.headers[name]);
@@ -68,10 +70,13 @@ export function expressGuard(client, options) {
 		const hadEnded = outgoing.writableEnded;
 		decide(request, fromNode(request), visit)
 			.then((decision) => {
-			if (outgoing.writableEnded && !hadEnded)
+			const isAnswered = outgoing.writableEnded && !hadEnded;
+			if (isAnswered && (!decision.allowed || response.statusCode >= 400))
 				return;
 			const own = (name) => response.getHeader?.(name);
-			setHeaders(decision, own, (name, value) => response.setHeader(name, value));
+			const set = (name, value) => response.setHeader(name, value);
+			if (!isAnswered)
+				setHeaders(decision, own, set);
 			if (decision.allowed) {
 				Slots.setKey(request, decision.key);
 				return next();
@@ -126,7 +131,7 @@ export function honoGuard(client, options) {
 			}
 			Slots.setKey(context, decision.key);
 			isLent = lend(raw, visit);
-			Slots.setLatestVisit(raw, visit);
+			Slots.noteVisit(raw, visit);
 			await next();
 			for (const name of Object.keys(decision.headers))
 				context.header(name, visit.headers[name]);
@@ -135,8 +140,9 @@ export function honoGuard(client, options) {
 		finally {
 			if (isLent)
 				takeBack(raw, visit);
+			noteHangUp(visit, raw, status);
 			if (isOutermost && status !== undefined)
-				endFetchVisit(visit, raw, status);
+				visit.end(status);
 			else if (isOutermost)
 				visit.isWatched = false;
 			if (visit.refunds)

@@ -1,6 +1,7 @@
-import { dispatcherOf, withoutHttp2 } from "./runtime.js";
+import { decompressed, dispatcherOf, withoutHttp2 } from "./runtime.js";
 const FETCH_HEADERS = {
-	accept: "*/*", "accept-language": "*", "sec-fetch-mode": "cors", "user-agent": "node",
+	accept: "*/*", "accept-encoding": "gzip, deflate", "accept-language": "*",
+	"sec-fetch-mode": "cors", "user-agent": "node",
 };
 export function post(send, request, avoidsHttp2, receiver) {
 	const detour = avoidsHttp2 ? withoutHttp2(send) : undefined;
@@ -30,7 +31,7 @@ export function directFetch(send, url, init) {
 			onStart: (close) => signal.aborted ? close() : (abort = close),
 			onHead: (status, headers) => (head = { status, ok: status < 300, headers }),
 			onData: (chunk) => chunks.push(new Uint8Array(chunk)),
-			onEnd: () => end(async () => Buffer.concat(chunks)),
+			onEnd: () => end(async () => decompressed(Buffer.concat(chunks), head.headers.get("content-encoding"))),
 			onError,
 		});
 	});

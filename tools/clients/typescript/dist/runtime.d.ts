@@ -24,6 +24,8 @@ export declare function dispatcherOf(send: unknown): Dispatcher | undefined;
 export declare function isStockFetch(send: unknown): boolean;
 /** Whether `send` is Node's own fetch, and nothing would notice a request that bypasses it. */
 export declare function isUnwatchedNodeFetch(send: unknown): boolean;
+/** Only if `isUnwatchedNodeFetch`. */
+export declare function decompressed(bytes: Uint8Array, encoding: string | null): Uint8Array;
 /**
  * The options that keep the runtime's own fetch to HTTP/1.1, where an attempt that is given up
  * closes its connection. Over HTTP/2 it ends only its stream, and a dead connection stays in use.

@@ -58,6 +58,13 @@ export function isUnwatchedNodeFetch(send) {
 	const channels = host.process?.getBuiltinModule?.("diagnostics_channel");
 	return channels !== undefined && !TRACERS_CHANNELS.some((name) => channels.hasSubscribers(name));
 }
+const DECOMPRESSORS = new Map([
+	["gzip", "unzipSync"], ["deflate", "unzipSync"], ["br", "brotliDecompressSync"],
+]);
+export function decompressed(bytes, encoding) {
+	const name = encoding && DECOMPRESSORS.get(encoding.toLowerCase());
+	return name ? host.process.getBuiltinModule("zlib")[name](bytes) : bytes;
+}
 let denoClient;
 export function withoutHttp2(send) {
 	const agent = dispatcherOf(send);

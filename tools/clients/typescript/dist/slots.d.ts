@@ -9,7 +9,7 @@ export declare class Slots extends Existing {
 	static setKey(request: object, key: VerifyAllowed | null): void;
 	static visit(request: object): Visit | undefined;
 	static setVisit(request: object, visit: Visit | undefined): void;
-	static latestVisit(request: unknown): Visit | undefined;
-	static setLatestVisit(request: object, visit: Visit): void;
+	static soleVisit(request: unknown): Visit | null | undefined;
+	static noteVisit(request: object, visit: Visit): void;
 }
 export {};

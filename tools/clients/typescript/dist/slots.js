@@ -6,7 +6,7 @@ class Existing {
 export class Slots extends Existing {
 	#key = null;
 	#visit;
-	#latestVisit;
+	#soleVisit;
 	static key(request) {
 		return Object(request) === request && #key in request ? request.#key : null;
 	}
@@ -19,11 +19,12 @@ export class Slots extends Existing {
 	static setVisit(request, visit) {
 		(#visit in request ? request : new Slots(request)).#visit = visit;
 	}
-	static latestVisit(request) {
+	static soleVisit(request) {
 		const target = Object(request);
-		return #latestVisit in target ? target.#latestVisit : undefined;
+		return #soleVisit in target ? target.#soleVisit : undefined;
 	}
-	static setLatestVisit(request, visit) {
-		(#latestVisit in request ? request : new Slots(request)).#latestVisit = visit;
+	static noteVisit(request, visit) {
+		const slots = #soleVisit in request ? request : new Slots(request);
+		slots.#soleVisit = slots.#soleVisit === undefined || slots.#soleVisit === visit ? visit : null;
 	}
 }

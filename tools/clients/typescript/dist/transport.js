@@ -124,6 +124,8 @@ export class Transport {
 		const batcher = current ? node.batcher : node.staleBatcher;
 		const mayShare = call.mayShare && batcher.isOpen && fitsBatch(call, options);
 		const result = mayShare && await batcher.ask(call, options.signal);
+		if (result && result.status === 0 && result.isFree)
+			call.retries++;
 		const outcome = result
 			? outcomeOf(result, node, options.signal)
 			: await this.#attempt(node, current, call, options);

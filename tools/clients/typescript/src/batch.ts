@@ -9,6 +9,8 @@ export interface Result {
   status: number;
   headers?: Record<string, string>;
   body?: unknown;
+  /** This failure uses up no retry. */
+  isFree?: boolean;
 }
 
 export interface Pending {
@@ -94,12 +96,13 @@ export class Batch implements Receiver {
   // A program's fetch may trip over a batch or its response, and still work for single checks. So
   // only an evident network failure counts as an attempt; otherwise the single check decides.
   onError(cause: unknown): void {
-    this.#fail(isNetworkFailure(cause) ? this.#failedAttempt(cause) : undefined);
+    const isAttempt = isNetworkFailure(cause) && this.#routeWorks();
+    this.#fail(isAttempt ? { status: 0, body: cause } : undefined);
   }
 
   // A proxy may drop batches and pass single checks. That must not look like an outage.
-  #failedAttempt(cause: unknown): Result | undefined {
-    return this.#isTrusted || this.#hasResponse ? { status: 0, body: cause } : undefined;
+  #routeWorks(): boolean {
+    return this.#isTrusted || this.#hasResponse;
   }
 
   #read(text: string): void {
@@ -125,7 +128,8 @@ export class Batch implements Receiver {
   }
 
   #expire(timeout: number): void {
-    const result = this.#failedAttempt(new Timeout(timeout));
+    // Asking a silent node again at once would cost another timeout, so the next node comes first.
+    const result = { status: 0, body: new Timeout(timeout), isFree: !this.#routeWorks() };
     for (const check of this.#unanswered) {
       if (check && Object.is(check.timeout, timeout)) this.#giveUp(check, result);
     }
@@ -133,7 +137,7 @@ export class Batch implements Receiver {
     this.#closeIfUnwanted();
   }
 
-  #giveUp(check: Pending | undefined, result: Result | undefined): boolean {
+  #giveUp(check: Pending | undefined, result: Result): boolean {
     if (!check || this.#givenUp.has(check)) return false;
     this.#givenUp.add(check);
     this.#waiting--;

@@ -4,6 +4,7 @@ import { atEndOfTurn, canBatch } from "./runtime.js";
 // A longer delay overflows, and the timer would fire at once.
 const DELAY_MAX = 2 ** 31 - 1;
 const USUAL_LATENESS_MS = 5;
+const firstSetTimeout = globalThis.setTimeout;
 
 export class Timeout extends Error {
   constructor(milliseconds: number) {
@@ -22,7 +23,9 @@ export function afterTimeout(timeout: number, expire: () => void): () => void {
   const delay = Math.min(timeout, DELAY_MAX);
   const due = performance.now() + delay;
   let isCancelled = false;
-  const readAndExpire = () => canBatch ? atEndOfTurn(() => isCancelled || expire()) : expire();
+  // A test with fake timers may not let the real event loop turn.
+  const isReal = canBatch && setTimeout === firstSetTimeout;
+  const readAndExpire = () => isReal ? atEndOfTurn(() => isCancelled || expire()) : expire();
   let timer = setTimeout(() => {
     const lateness = performance.now() - due;
     if (lateness < USUAL_LATENESS_MS) readAndExpire();

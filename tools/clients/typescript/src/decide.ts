@@ -151,7 +151,7 @@ export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
 
   async function decide(request: R, incoming: Incoming, visit: Visit): Promise<Decision> {
     try {
-      Slots.setLatestVisit(request as object, visit);
+      Slots.noteVisit(request as object, visit);
       if (rule) visit.addRule(rule, (cause) => reportRefund(cause, request));
       if (tokenFrom) visit.places = ownPlaces;
       const places = findToken ? ownPlaces : visit.places ?? ownPlaces;

@@ -52,12 +52,13 @@ export function keyOf(request: object): VerifyAllowed | null {
 /**
  * Refunds the checks of a request (in Hono, of a context), as when a stream fails after its 200.
  * That happens in the background, and only once. Returns false if none of the request's guards has
- * `refundOn`, which may be an empty list.
+ * `refundOn`, which may be an empty list, or if the same object has been billed several times.
  */
 export function refundRequest(request: object): boolean {
   // A handler may have a framework's wrapper of the object that the guard saw.
   const { raw, req } = Object(request) as { raw?: unknown; req?: { raw?: unknown } };
-  const visit = Slots.latestVisit(request) ?? Slots.latestVisit(raw ?? req?.raw);
+  const own = Slots.soleVisit(request);
+  const visit = own === undefined ? Slots.soleVisit(raw ?? req?.raw) : own;
   if (!visit?.wantsReceipts) return false;
   visit.refundNow();
   return true;
@@ -87,7 +88,8 @@ export function guard<R extends Request = Request, Rest extends unknown[] = []>(
       return response;
     } finally {
       if (isLent) takeBack(request, visit);
-      if (isOutermost) endFetchVisit(visit, request, status);
+      noteHangUp(visit, request, status);
+      if (isOutermost) visit.end(status);
       if (visit.refunds) visit.outlast?.(visit.refunds);
     }
   };
@@ -95,11 +97,11 @@ export function guard<R extends Request = Request, Rest extends unknown[] = []>(
 
 // A handler that passes the request's signal on, as a proxy does, fails when the client hangs up.
 // If that were refunded, any client could get its work for free. A deadline is no hang-up.
-function endFetchVisit(visit: Visit, request: Request, status: number | undefined): void {
+// Each guard says what it sees, because the outermost may be that of Express, which has no signal.
+function noteHangUp(visit: Visit, request: Request, status: number | undefined): void {
   // Some runtimes create the signal only on demand, at a cost.
   const signal = visit.refunds && status! >= 400 ? request.signal : undefined;
   visit.isAbandoned = Boolean(signal?.aborted) && signal!.reason?.name !== "TimeoutError";
-  visit.end(status);
 }
 
 function withLimits(response: Response, headers: Record<string, string>, visit: Visit): Response {
@@ -107,7 +109,9 @@ function withLimits(response: Response, headers: Record<string, string>, visit: 
   // A WebSocket upgrade can't be copied, and Bun's has no response at all.
   if (names.length === 0 || !(response?.status >= 200)) return response;
   // Bun chooses a missing Content-Type when it sends the body. In a copy, that is only a stream.
-  const isUntyped = isBun && response.status !== 204 && !response.headers.has("content-type");
+  // A response without a body is still copied, because the handler may return it again.
+  const hasBody = response.status !== 204 && Math.floor(response.status / 100) !== 3;
+  const isUntyped = isBun && hasBody && !response.headers.has("content-type");
   // Elsewhere, the headers of a fetched response or a redirect are immutable.
   const own = isUntyped ? response : new Response(response.body, response);
   // A response that the handler has fetched may state the limits of an upstream service.
@@ -125,10 +129,13 @@ export function expressGuard<R extends NodeRequest>(client: Keyledger, options: 
     const hadEnded = outgoing.writableEnded;
     decide(request, fromNode(request), visit)
       .then((decision) => {
-        // Other middleware, such as a timeout, has answered during the check.
-        if (outgoing.writableEnded && !hadEnded) return;
+        // Other middleware may have answered during the check. After a timeout's error, the handler
+        // has nothing left to do, but after a 202 it has.
+        const isAnswered = outgoing.writableEnded && !hadEnded;
+        if (isAnswered && (!decision.allowed || response.statusCode >= 400)) return;
         const own = (name: string) => response.getHeader?.(name);
-        setHeaders(decision, own, (name, value) => response.setHeader(name, value));
+        const set = (name: string, value: string) => response.setHeader(name, value);
+        if (!isAnswered) setHeaders(decision, own, set);
         if (decision.allowed) {
           Slots.setKey(request, decision.key);
           return next();
@@ -193,13 +200,14 @@ export function honoGuard<C extends HonoContextLike>(client: Keyledger, options:
       }
       Slots.setKey(context, decision.key);
       isLent = lend(raw, visit);
-      Slots.setLatestVisit(raw, visit);
+      Slots.noteVisit(raw, visit);
       await next();
       for (const name of Object.keys(decision.headers)) context.header(name, visit.headers![name]!);
       status = context.finalized === false ? undefined : context.res?.status;
     } finally {
       if (isLent) takeBack(raw, visit);
-      if (isOutermost && status !== undefined) endFetchVisit(visit, raw, status);
+      noteHangUp(visit, raw, status);
+      if (isOutermost && status !== undefined) visit.end(status);
       // Middleware that calls guards one after the other has no response yet: the last one sees it.
       else if (isOutermost) visit.isWatched = false;
       if (visit.refunds) visit.outlast?.(visit.refunds);

@@ -1,6 +1,6 @@
 // Sends a POST the way that the program's fetch would, and passes on the response as it arrives.
 import type { Detour, Dispatcher } from "./runtime.js";
-import { dispatcherOf, withoutHttp2 } from "./runtime.js";
+import { decompressed, dispatcherOf, withoutHttp2 } from "./runtime.js";
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -25,7 +25,8 @@ export interface Receiver {
 
 // Some firewalls refuse a request that lacks what fetch would add.
 const FETCH_HEADERS = {
-  accept: "*/*", "accept-language": "*", "sec-fetch-mode": "cors", "user-agent": "node",
+  accept: "*/*", "accept-encoding": "gzip, deflate", "accept-language": "*",
+  "sec-fetch-mode": "cors", "user-agent": "node",
 };
 
 export function post(send: Fetch, request: Post, avoidsHttp2: boolean, receiver: Receiver): void {
@@ -57,7 +58,8 @@ export function directFetch(send: Fetch, url: string, init: RequestInit): Promis
       onStart: (close) => signal!.aborted ? close() : (abort = close),
       onHead: (status, headers) => (head = { status, ok: status < 300, headers }),
       onData: (chunk) => chunks.push(new Uint8Array(chunk)),
-      onEnd: () => end(async () => Buffer.concat(chunks)),
+      onEnd: () =>
+        end(async () => decompressed(Buffer.concat(chunks), head!.headers.get("content-encoding"))),
       onError,
     });
   });

@@ -15,6 +15,7 @@ interface Host {
   process?: {
     versions?: { node?: string; undici?: string; bun?: string; deno?: string };
     getBuiltinModule?(name: "diagnostics_channel"): { hasSubscribers(name: string): boolean };
+    getBuiltinModule?(name: "zlib"): Record<string, (bytes: Uint8Array) => Uint8Array>;
   };
   Buffer?: { byteLength(text: string): number };
   setImmediate?: (callback: () => void) => unknown;
@@ -109,6 +110,16 @@ export function isUnwatchedNodeFetch(send: unknown): boolean {
   if (!dispatcherOf(send) || !isStockFetch(send)) return false;
   const channels = host.process?.getBuiltinModule?.("diagnostics_channel");
   return channels !== undefined && !TRACERS_CHANNELS.some((name) => channels.hasSubscribers(name));
+}
+
+const DECOMPRESSORS = new Map([
+  ["gzip", "unzipSync"], ["deflate", "unzipSync"], ["br", "brotliDecompressSync"],
+]);
+
+/** Only if `isUnwatchedNodeFetch`. */
+export function decompressed(bytes: Uint8Array, encoding: string | null): Uint8Array {
+  const name = encoding && DECOMPRESSORS.get(encoding.toLowerCase());
+  return name ? host.process!.getBuiltinModule!("zlib")[name]!(bytes) : bytes;
 }
 
 let denoClient: unknown;

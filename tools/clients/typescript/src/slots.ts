@@ -13,8 +13,9 @@ class Existing {
 export class Slots extends Existing {
   #key: VerifyAllowed | null = null;
   #visit: Visit | undefined;
-  // Unlike the visit of a Request, this stays after the handler has returned its stream.
-  #latestVisit: Visit | undefined;
+  // Unlike the visit of a Request, this stays after the handler has returned its stream. It is
+  // null once the object has paid for several requests, since a refund might hit the wrong one.
+  #soleVisit: Visit | null | undefined;
 
   static key(request: object): VerifyAllowed | null {
     return Object(request) === request && #key in request ? request.#key : null;
@@ -32,12 +33,13 @@ export class Slots extends Existing {
     (#visit in request ? request : new Slots(request)).#visit = visit;
   }
 
-  static latestVisit(request: unknown): Visit | undefined {
+  static soleVisit(request: unknown): Visit | null | undefined {
     const target = Object(request) as object;
-    return #latestVisit in target ? target.#latestVisit : undefined;
+    return #soleVisit in target ? target.#soleVisit : undefined;
   }
 
-  static setLatestVisit(request: object, visit: Visit): void {
-    (#latestVisit in request ? request : new Slots(request)).#latestVisit = visit;
+  static noteVisit(request: object, visit: Visit): void {
+    const slots = #soleVisit in request ? request : new Slots(request);
+    slots.#soleVisit = slots.#soleVisit === undefined || slots.#soleVisit === visit ? visit : null;
   }
 }

@@ -11,6 +11,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import type { TestContext } from "node:test";
 import { promisify } from "node:util";
+import { brotliCompressSync, deflateSync, gzipSync } from "node:zlib";
 import { expressGuard, Keyledger, nodeFetch } from "keyledger";
 import type { ClientOptions, RequestOptions } from "keyledger";
 
@@ -456,7 +457,7 @@ test("checks that are yet to be sent when the loop stalls don't time out", async
   }
 });
 
-test("a lone check has the headers of fetch, and a tracer sees fetch itself", async (context) => {
+test("a lone check has the headers of fetch, and a tracer sees it", async (context) => {
   const { asked, check, url } = await offered(context);
   const traced: string[] = [];
   const tracer = ({ request }: any) => traced.push(request.path);
@@ -470,8 +471,19 @@ test("a lone check has the headers of fetch, and a tracer sees fetch itself", as
     assert.ok(key);
     return headers;
   });
-  assert.deepEqual([watched, traced], [usual, [SINGLE]]);
-  // Only fetch can decompress a response.
-  const { "accept-encoding": _, ...uncompressed } = usual;
-  assert.deepEqual(direct, process.getBuiltinModule === undefined ? usual : uncompressed);
+  assert.deepEqual([direct, watched, traced], [usual, usual, [SINGLE]]);
+});
+
+test("a lone check reads a compressed response", async (context) => {
+  const compressors = { gzip: gzipSync, deflate: deflateSync, br: brotliCompressSync };
+  const server = http.createServer(async (request, response) => {
+    const encoding: keyof typeof compressors = JSON.parse(await text(request)).token;
+    response.writeHead(200, { "Content-Type": "application/json", "Content-Encoding": encoding });
+    response.end(compressors[encoding](JSON.stringify(verdictOf(encoding))));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  context.after(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = new Keyledger({ url, timeout: PATIENT });
+  for (const name in compressors) assert.equal((await client.verify(name)).keyId, name);
 });

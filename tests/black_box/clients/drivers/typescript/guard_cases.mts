@@ -492,20 +492,34 @@ test("the origin never has a query", async () => {
 });
 
 test("a client that hangs up on Hono's proxy pays for the backend's work", async (context) => {
+  for (const isBehindExpress of [false, true]) {
+    const { client, refunds } = ledger();
+    const events = new EventEmitter();
+    const [arrived, ended] = [once(events, "arrived"), once(events, "ended")];
+    const backend = await listening(context, () => events.emit("arrived"));
+    const app = new Hono().use(honoGuard(client, REFUNDING));
+    app.all("/", (c) => proxy(backend, { raw: c.req.raw }).catch(failure));
+    const inner = getRequestListener(app.fetch, { overrideGlobalObjects: false });
+    const listener: http.RequestListener = (request, response) =>
+      inner(request, response).finally(() => events.emit("ended"));
+    const outer = express().use(expressGuard(client, REFUNDING), listener);
+    const url = await listening(context, isBehindExpress ? outer : listener);
+    const request = http.get(url, { headers: KEY }).on("error", () => {});
+    await arrived;
+    request.destroy();
+    await ended;
+    assert.equal(await client.waitForRefunds(), true);
+    assert.deepEqual(refunds, []);
+  }
+});
+
+test("a handler can't refund through a Request that has paid for several items", async () => {
   const { client, refunds } = ledger();
-  const events = new EventEmitter();
-  const [arrived, ended] = [once(events, "arrived"), once(events, "ended")];
-  const backend = await listening(context, () => events.emit("arrived"));
-  const app = new Hono();
-  app.use((_, next) => next().finally(() => events.emit("ended")), honoGuard(client, REFUNDING));
-  app.all("/", (c) => proxy(backend, { raw: c.req.raw }));
-  const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
-  const url = await listening(context, listener);
-  const request = http.get(url, { headers: KEY }).on("error", () => {});
-  await arrived;
-  request.destroy();
-  await ended;
-  assert.equal(await client.waitForRefunds(), true);
+  const request = requestTo();
+  const item = guard(client, REFUNDING, () => new Response());
+  await Promise.all([item(request), item(request)]);
+  assert.equal(refundRequest(request), false);
+  await client.waitForRefunds();
   assert.deepEqual(refunds, []);
 });
 
@@ -542,18 +556,20 @@ test("a refund after the handler has returned reaches waitUntil, once", async ()
 });
 
 test("Express: a response that ends during the check is left alone", async (context) => {
-  const { client, refunds } = ledger(undefined, { RateLimit: "limit=1" });
-  const reached: unknown[] = [];
-  const app = express();
-  app.use((_, response, next) => {
-    next();
-    response.status(500).end();
-  });
-  app.use(expressGuard(client, REFUNDING), () => reached.push("the handler"));
-  app.use((error: unknown, _: unknown, __: unknown, ___: unknown) => reached.push(error));
-  assert.equal(await statusAt(await listening(context, app)), 500);
-  await client.waitForRefunds();
-  assert.deepEqual([reached, refunds], [[], ["r1"]]);
+  for (const [status, ...wanted] of [[500, [], ["r1"]], [202, ["the handler"], []]] as const) {
+    const { client, refunds } = ledger(undefined, { RateLimit: "limit=1" });
+    const reached: unknown[] = [];
+    const app = express();
+    app.use((_, response, next) => {
+      next();
+      response.status(status).end();
+    });
+    app.use(expressGuard(client, REFUNDING), () => reached.push("the handler"));
+    app.use((error: unknown, _: unknown, __: unknown, ___: unknown) => reached.push(error));
+    assert.equal(await statusAt(await listening(context, app)), status);
+    await client.waitForRefunds();
+    assert.deepEqual([reached, refunds], wanted);
+  }
 });
 
 test("the scheme Basic gets a warning", (context) => {
