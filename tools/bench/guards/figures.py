@@ -76,7 +76,12 @@ FIGURES = (
     Figure(PAID, "overdraft / Redis", ratios(OVERDRAWN, REDIS_LATE)),
     Figure(UNBATCHED, "exact, checks a second / Redis", ratios(QUOTA, REDIS_EXACT), 0.9),
     *(
-        Figure(alone(name), f"added latency / {RELEASE}", latency_ratios, most=1.0)
+        Figure(
+            alone(name),
+            f"added latency / {RELEASE}",
+            latency_ratios,
+            most=0.6 if name == NODE else 1.0,
+        )
         for name in COMPARED_WITH_RELEASE
     ),
 )

@@ -6,7 +6,7 @@ import { KeyledgerError, UnavailableError } from "./errors.js";
 import { isSentByNodeFetch } from "./node.js";
 import { directFetch, post } from "./post.js";
 import { REFUSED_MS, SILENT_MS, UNAVAILABLE, avoid, candidates, noteTimeout, pause, skip, } from "./probe.js";
-import { isBrowser, isStockFetch, isUnwatchedNodeFetch, uniqueId, withoutHttp2 } from "./runtime.js";
+import { isBrowser, isStockFetch, isUnwatchedNodeFetch, uniqueId, withoutHttp2, } from "./runtime.js";
 const VERIFY = "/v1/verify";
 export const REFUND_CHECK = "/v1/verify:refund";
 const REQUIRE = "x-keyledger-require";

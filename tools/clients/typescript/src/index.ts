@@ -1,6 +1,8 @@
 export { Keyledger } from "./client.js";
 export { KeyledgerError, UnavailableError } from "./errors.js";
-export { expressGuard, fastifyGuard, guard, honoGuard, keyOf, refundRequest } from "./middleware.js";
+export {
+  expressGuard, fastifyGuard, guard, honoGuard, keyOf, refundRequest,
+} from "./middleware.js";
 
 export type { Issued, RefundedCheck, Verdict, VerifyOptions } from "./client.js";
 export type { GuardOptions } from "./decide.js";

@@ -12,7 +12,9 @@ import type { Probed } from "./probe.js";
 import {
   REFUSED_MS, SILENT_MS, UNAVAILABLE, avoid, candidates, noteTimeout, pause, skip,
 } from "./probe.js";
-import { isBrowser, isStockFetch, isUnwatchedNodeFetch, uniqueId, withoutHttp2 } from "./runtime.js";
+import {
+  isBrowser, isStockFetch, isUnwatchedNodeFetch, uniqueId, withoutHttp2,
+} from "./runtime.js";
 import type { Problem } from "./schema.js";
 
 export interface ClientOptions {
