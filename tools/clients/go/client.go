@@ -207,7 +207,7 @@ func (c *Client) retry(ctx context.Context, isCheck bool, ask asker) error {
 			wait = 0
 		}
 		if _, isFree := err.(freeFailure); isFree {
-			retries++
+			continue
 		}
 		if !errors.Is(err, ErrUnavailable) || retries <= 0 || wait > c.Timeout {
 			return err

@@ -358,8 +358,8 @@ class Keyledger:
                 if call.retries <= 0 or call.retry_after > call.timeout:
                     raise
             call.retries -= 1
-            attempt, outcome = attempt + 1, None
-            if attempt >= len(nodes):
+            attempt, outcome, was_free = attempt + 1, None, isinstance(outcome, FreeFailure)
+            if attempt >= len(nodes) and not was_free:
                 yield max(call.retry_after, backoff * random.uniform(0.75, 1.25))
                 backoff = min(2 * backoff, 1.0)
 

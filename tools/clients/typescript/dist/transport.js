@@ -87,6 +87,8 @@ export class Transport {
 			const { error } = outcome;
 			if (!(error instanceof UnavailableError))
 				throw error;
+			if (outcome.isFree)
+				continue;
 			error.idempotencyKey = call.idempotencyKey;
 			const retryAfter = nodes.length === 1 ? outcome.retryAfter ?? 0 : 0;
 			if (call.retries-- <= 0 || retryAfter > call.timeout)
@@ -124,8 +126,6 @@ export class Transport {
 		const batcher = current ? node.batcher : node.staleBatcher;
 		const mayShare = call.mayShare && batcher.isOpen && fitsBatch(call, options);
 		const result = mayShare && await batcher.ask(call, options.signal);
-		if (result && result.status === 0 && result.isFree)
-			call.retries++;
 		const outcome = result
 			? outcomeOf(result, node, options.signal)
 			: await this.#attempt(node, current, call, options);
@@ -281,10 +281,11 @@ function fitsBatch({ body, idempotencyKey }, options) {
 function isVisibleAscii(value) {
 	return typeof value === "string" && /^[!-~]+$/.test(value);
 }
-function outcomeOf({ status, headers, body }, node, signal) {
+function outcomeOf(result, node, signal) {
+	const { status, headers, body, isFree } = result;
 	if (status === 0) {
 		throwIfAborted(node, signal);
-		return { error: networkError(body) };
+		return { error: networkError(body), ...(isFree && { isFree }) };
 	}
 	if (status < 300)
 		return body === undefined ? notJson(status) : { value: body };

@@ -70,7 +70,9 @@ export interface CallOptions extends CheckOptions {
   consume?: ((response: Response) => Promise<unknown>) | undefined;
 }
 
-type Attempt = { value: unknown } | { error: KeyledgerError; retryAfter?: number };
+type Attempt =
+  | { value: unknown }
+  | { error: KeyledgerError; retryAfter?: number; isFree?: true };
 
 interface Node extends Probed {
   batcher: Batcher;
@@ -175,6 +177,7 @@ export class Transport {
       if ("value" in outcome) return outcome.value;
       const { error } = outcome;
       if (!(error instanceof UnavailableError)) throw error;
+      if (outcome.isFree) continue;
       error.idempotencyKey = call.idempotencyKey;
       // One node's Retry-After says nothing about the next.
       const retryAfter = nodes.length === 1 ? outcome.retryAfter ?? 0 : 0;
@@ -212,7 +215,6 @@ export class Transport {
     const batcher = current ? node.batcher : node.staleBatcher;
     const mayShare = call.mayShare && batcher.isOpen && fitsBatch(call, options);
     const result = mayShare && await batcher.ask(call, options.signal);
-    if (result && result.status === 0 && result.isFree) call.retries++;
     const outcome = result
       ? outcomeOf(result, node, options.signal)
       : await this.#attempt(node, current, call, options);
@@ -366,10 +368,11 @@ function isVisibleAscii(value: unknown): boolean {
   return typeof value === "string" && /^[!-~]+$/.test(value);
 }
 
-function outcomeOf({ status, headers, body }: Result, node: Node, signal?: AbortSignal): Attempt {
+function outcomeOf(result: Result, node: Node, signal?: AbortSignal): Attempt {
+  const { status, headers, body, isFree } = result;
   if (status === 0) {
     throwIfAborted(node, signal);
-    return { error: networkError(body) };
+    return { error: networkError(body), ...(isFree && { isFree }) };
   }
   if (status < 300) return body === undefined ? notJson(status) : { value: body };
   const fields = Object.entries(headers ?? {});
