@@ -104,7 +104,7 @@ class SharedIssuers(IdentityCommandCase):
 
     def test_the_manuals_gitlab_job_signs_in_only_from_its_project_and_branch(self):
         recipe = (
-            (ROOT / "docs/administer/identity.md")
+            (ROOT / "docs/administer/workloads.md")
             .read_text()
             .split("### GitLab")[1]
             .split("\n#")[0]

@@ -99,12 +99,12 @@ class Workloads(TerminalCase):
     def test_a_token_is_exchanged_with_fetched_keys(self):
         self.trust()
         self.assertIn("answered 403", self.cli("identity", "test", status=1).stdout)
-        shell(from_manual("administer/identity.md", "kubectl create clusterrolebinding"))
+        shell(from_manual("administer/workloads.md", "kubectl create clusterrolebinding"))
         kubernetes.wait_for("kubectl get --raw /openid/v1/jwks --as system:anonymous")
         self.check_exchanges()
 
     def test_a_token_is_exchanged_with_pasted_keys(self):
-        keys = shell(from_manual("administer/identity.md", "kubectl get --raw"))
+        keys = shell(from_manual("administer/workloads.md", "kubectl get --raw"))
         self.trust(jwks=json.loads(keys))
         self.check_exchanges()
 
@@ -366,7 +366,7 @@ class WithoutLookup(ChartCase):
             with self.subTest(first):
                 new_namespace()
                 self.sync(first)
-                shell(from_manual("operate/containers.md", "kubectl annotate"))
+                shell(from_manual(f"../{CHART}/README.md", "kubectl annotate"))
                 values = "ledger.create=false,storage.initialSize=20Gi,storage.size=50Gi"
                 self.sync("today", f"{AUTOSCALING} --set {values}")
                 self.assertEqual(self.sizes_after_the_job(), ["50Gi"] * 3)
