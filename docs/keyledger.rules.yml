@@ -1,4 +1,6 @@
-# Prometheus alert rules for keyledger. Each annotation names the first thing to do.
+# Prometheus alert rules for keyledger, and the list of its alerts. An alert is critical if checks
+# are failing, may be wrong, or soon will be. Each `action` names the first thing to do.
+# A "lease" is the read lease that a node or edge needs to answer checks from current data.
 # They expect the jobs to be called "keyledger" and "keyledger-edges"; docs/operate/monitoring.md has
 # the scrape configuration. Each runbook_url leads to the manual as `tools/site --serve` serves it.
 # If you publish the manual, replace that address with yours.
@@ -25,6 +27,7 @@ groups:
           action: See whether any node runs; docs/operate/runbooks.md, Prometheus has no targets.
           runbook_url: http://127.0.0.1:8471/docs/operate/runbooks.html#prometheus-has-no-targets
 
+      # A voter or full edge has no lease.
       - alert: KeyledgerRefusesChecks
         expr: keyledger_cluster_current == 0
         for: 10s
@@ -36,6 +39,7 @@ groups:
 
       # These three cover light edges too, and see what happens between two scrapes. Their window
       # suits a scrape interval of up to a minute. `for` is longer, so one short burst fires none.
+      # They end within two minutes of the last such check.
       # A healthy node also refuses the rare check whose caller has hung up.
       - alert: KeyledgerChecksFail
         expr: >-
@@ -172,7 +176,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The webhook {{ $labels.webhook }} is more than an hour behind"
-          action: Run `keyledger webhooks show ID`; docs/build/webhooks.md, When deliveries fail.
+          action: Run `keyledger webhooks get ID`; docs/build/webhooks.md, When deliveries fail.
           runbook_url: http://127.0.0.1:8471/docs/operate/runbooks.html#a-webhook-is-behind
 
       - alert: KeyledgerNoticeGivenUp
@@ -212,6 +216,7 @@ groups:
           action: Run `keyledger webhooks rotate ID`; docs/build/webhooks.md, Secrets.
           runbook_url: http://127.0.0.1:8471/docs/build/webhooks.html#secrets
 
+      # Unknown tokens have reached ten times their daily average.
       - alert: KeyledgerTokensTried
         expr: >-
           sum by (job) (rate(keyledger_checks_total{outcome=~"unknown|malformed"}[5m])) > 1
@@ -280,7 +285,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Backups have stopped
-          action: Read the log of `keyledger backup`; docs/operate/runbooks.md, Backups have stopped.
+          action: Read the log of the backup job; docs/operate/runbooks.md, Backups have stopped.
           runbook_url: http://127.0.0.1:8471/docs/operate/runbooks.html#backups-have-stopped
 
   # The leader reports keyledger_edges. The other metrics come from each light edge.
@@ -336,6 +341,7 @@ groups:
           action: docs/operate/runbooks.md, A light edge is silent or stale.
           runbook_url: http://127.0.0.1:8471/docs/operate/runbooks.html#a-light-edge-is-silent-or-stale
 
+      # After `for`, under five minutes are left until the edge refuses checks.
       - alert: KeyledgerEdgeTimeRunsOut
         expr: keyledger_edge_stale_left_seconds < 360 and keyledger_edge_lease_held == 0
         for: 1m

@@ -248,7 +248,8 @@ class Chart(unittest.TestCase):
         self.assertEqual(sources[0]["serviceAccountToken"]["audience"], "urn:keys")
 
     def test_the_manuals_values_give_only_the_nodes_the_client_secret(self) -> None:
-        section = (ROOT / "docs/operate/containers.md").read_text().split("### Single sign-on")[1]
+        readme = (ROOT / "tools/packaging/chart/README.md").read_text()
+        section = readme.split("## Single sign-on")[1]
         objects = self.render(*EDGES, *BACKUP, values=section.split("```")[1].removeprefix("yaml"))
         (nodes,) = (one for one in objects if "keyledger-sso" in str(one))
         self.assertEqual(nodes["kind"], "StatefulSet")

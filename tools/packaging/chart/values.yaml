@@ -4,7 +4,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# An odd number. docs/operate/containers.md says how to remove nodes.
+# An odd number. README.md says how to remove nodes.
 replicas: 3
 
 # `helm upgrade` warns if a node is unready, because restarting another can cost the majority. With true, it refuses.
@@ -97,7 +97,7 @@ backup:
   every: 5m
   # "" keeps all backups.
   keep: 30d
-  # The number of the pod that is backed up.
+  # The number of the pod that is backed up. Another pod's first backup uploads everything again.
   node: 0
   # The Secret whose `token` has the scope cluster:write.
   tokenSecretName: keyledger-backup-token
@@ -123,7 +123,7 @@ backup:
   tolerations: []
   podAnnotations: {}
 
-# Light edges: a Deployment that checks the keys of one edge group. docs/operate/edges.md has the steps.
+# Light edges: a Deployment that checks the keys of one edge group. docs/operate/containers.md has the steps.
 edges:
   enabled: false
   # Install only the edges, for a ledger that runs elsewhere. This needs `upstream`.
