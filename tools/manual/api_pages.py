@@ -1,7 +1,7 @@
 """The API reference, from http/openapi.yaml and the recorded examples.
 
-It has an overview, and a page for each tag. The pages are Markdown, so that the site's search finds
-every route and field.
+It has an overview, and a page for each tag, which api_parts.py may split. The pages are Markdown,
+so that the site's search finds every route and field.
 """
 
 import json
@@ -11,7 +11,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from api_parts import LIMIT_SCHEMAS, PARTS, SCHEMAS, part_of, part_of_schema
 from example_sections import Examples
+from split_pages import moved_link, part_page
 
 Node = dict[str, Any]
 Row = tuple[str, str]
@@ -44,7 +46,7 @@ def api_pages(api: Node, recording: Node) -> dict[str, str]:
     reference = Reference(api, Examples(recording))
     pages = {"api.md": reference.overview()}
     for tag in reference.tags:
-        pages[f"api/{tag['name'].lower()}.md"] = reference.subject(tag)
+        pages |= {f"api/{name}": text for name, text in reference.subject(tag).items()}
     pages["api/shared.md"] = reference.shared()
     shown = letters("".join(pages.values()))
     for text in set(texts_named("description", api | {"servers": []})):
@@ -100,6 +102,14 @@ def anchor(ref: str) -> str:
     return ref.removeprefix("#/components/").replace("/", "-")
 
 
+def page_of(subject: str, part: str = "") -> str:
+    return part_page(f"{subject.lower()}.md", part)
+
+
+def address_of(operation: Node) -> str:
+    return f"{page_of(operation['tags'][0], operation['part'])}#{operation['operationId']}"
+
+
 class Reference:
     def __init__(self, api: Node, examples: Examples) -> None:
         self.api, self.examples = api, examples
@@ -107,6 +117,8 @@ class Reference:
         self.inlined: set[str] = set()
         self.operations: dict[str, list[Node]] = {tag["name"]: [] for tag in api["tags"]}
         users: dict[str, Counter[str]] = {}
+        # The parts of a subject that use a schema, by subject and schema.
+        self.using_parts: dict[tuple[str, str], set[str]] = {}
         for path, item in (api["paths"] | api.get("webhooks", {})).items():
             for method in (key for key in item if key in METHODS):
                 operation = item[method] | {
@@ -115,14 +127,16 @@ class Reference:
                     "introduction": item.get("description", ""),
                 }
                 tag = operation["tags"][0]
+                operation["part"] = part_of(tag, operation["operationId"])
                 self.operations[tag].append(operation)
                 for ref in self.reachable(operation, set()):
                     users.setdefault(ref, Counter())[tag] += 1
+                    self.using_parts.setdefault((tag, ref), set()).add(operation["part"])
         # Everyday operations come first, and so do their pages. The rest keep their order.
         for operations in self.operations.values():
             operations.sort(key=self.rank)
         self.tags = sorted(api["tags"], key=lambda tag: self.rank(self.operations[tag["name"]][0]))
-        # A schema is on the page that uses it most, unless most pages use it.
+        # A schema belongs to the subject that uses it most, unless most subjects use it.
         self.homes = {
             ref: tags.most_common(1)[0][0]
             for ref, tags in users.items()
@@ -132,13 +146,18 @@ class Reference:
     def rank(self, operation: Node) -> int:
         return self.examples.rank(operation["operationId"])
 
+    def place(self, ref: str) -> tuple[str, str]:
+        """The subject and the part that show a component."""
+        subject = self.homes.get(ref, SHARED)
+        return subject, part_of_schema(subject, ref, self.using_parts.get((subject, ref), set()))
+
     def overview(self) -> str:
         subjects = (
-            (f"[{tag['name']}](api/{tag['name'].lower()}.md)", tag["description"])
+            (f"[{tag['name']}](api/{page_of(tag['name'])})", tag["description"])
             for tag in self.tags
         )
         by_id = {op["operationId"]: op for ops in self.operations.values() for op in ops}
-        addresses = {name: f"api/{op['tags'][0].lower()}.md#{name}" for name, op in by_id.items()}
+        addresses = {name: f"api/{address_of(op)}" for name, op in by_id.items()}
         everyday = (
             (f"[`{by_id[name]['route']}`]({addresses[name]})", by_id[name]["summary"])
             for name in self.examples.everyday
@@ -165,29 +184,64 @@ class Reference:
             table("Scheme", schemes),
         )
 
-    def subject(self, tag: Node) -> str:
-        operations = self.operations[tag["name"]]
-        routes = ((f"[`{op['route']}`](#{op['operationId']})", op["summary"]) for op in operations)
-        return paragraphs(
-            f"# {tag['name']} API",
-            tag["description"],
-            "The overview says how to [run the examples](../api.md#run-the-examples), and "
-            f"[the conventions](../conventions.md) {CONVENTIONS}",
-            table("Request", routes),
-            *map(self.operation, operations),
-            self.components("schemas", tag["name"]),
-        )
+    def subject(self, tag: Node) -> dict[str, str]:
+        """The subject's own page, which lists all its routes and schemas, and then its parts."""
+        name = tag["name"]
+        operations = self.operations[name]
+        # Operations come first, because they decide which schemas are shown in place.
+        parts = ("", *PARTS.get(name, {}), SCHEMAS, LIMIT_SCHEMAS)
+        sections: dict[str, list[str]] = {part: [] for part in parts}
+        for operation in operations:
+            sections[operation["part"]].append(self.operation(operation))
+        pages = {}
+        for part, texts in sections.items():
+            schemas = self.components("schemas", name, part)
+            routes = (self.route(op, part) for op in operations if part in ("", op["part"]))
+            if part and not texts and not schemas:
+                continue
+            pages[page_of(name, part)] = paragraphs(
+                f"# {name} API" + (part and f": {part}"),
+                f"This page is part of the [{name} API]({page_of(name)})."
+                if part
+                else tag["description"],
+                "The overview says how to [run the examples](../api.md#run-the-examples), and "
+                f"[the conventions](../conventions.md) {CONVENTIONS}",
+                table("Request", routes),
+                *texts,
+                schemas if part else schemas or self.moved_schemas(name),
+            )
+        return pages
+
+    def route(self, operation: Node, shown_in: str) -> Row:
+        text, name = f"`{operation['route']}`", operation["operationId"]
+        if operation["part"] == shown_in:
+            return f"[{text}](#{name})", operation["summary"]
+        page = page_of(operation["tags"][0], operation["part"])
+        return moved_link(text, page, name), operation["summary"]
+
+    def moved_schemas(self, subject: str) -> str:
+        links = [
+            moved_link(name, page_of(*self.place(ref)), anchor(ref))
+            for name, ref, _ in self.listed("schemas", subject)
+        ]
+        return paragraphs("## Schemas", ", ".join(links)) if links else ""
 
     def shared(self) -> str:
         kinds = ("responses", "headers", "schemas")
-        return paragraphs("# Shared definitions", *(self.components(k, SHARED) for k in kinds))
+        return paragraphs("# Shared definitions", *(self.components(k, SHARED, "") for k in kinds))
 
-    def components(self, kind: str, home: str) -> str:
-        render = {"schemas": self.schema, "responses": self.message, "headers": self.meaning}[kind]
-        sections = []
+    def listed(self, kind: str, subject: str) -> Iterator[tuple[str, str, Node]]:
+        """The subject's components that have sections of their own."""
         for name, node in sorted(self.api["components"].get(kind, {}).items()):
             ref = f"#/components/{kind}/{name}"
-            if self.homes.get(ref, SHARED) == home and ref not in self.inlined:
+            if self.homes.get(ref, SHARED) == subject and ref not in self.inlined:
+                yield name, ref, node
+
+    def components(self, kind: str, subject: str, part: str) -> str:
+        render = {"schemas": self.schema, "responses": self.message, "headers": self.meaning}[kind]
+        sections = []
+        for name, ref, node in self.listed(kind, subject):
+            if self.place(ref) == (subject, part):
                 sections += [f"### {name} {{#{anchor(ref)}}}", render(node)]
         return paragraphs(f"## {kind.title()}", *sections) if sections else ""
 
@@ -305,8 +359,7 @@ class Reference:
         return " ".join(filter(None, texts))
 
     def link(self, ref: str, text: str = "") -> str:
-        page = self.homes.get(ref, SHARED).lower()
-        return f"[{text or ref.rpartition('/')[2]}]({page}.md#{anchor(ref)})"
+        return f"[{text or ref.rpartition('/')[2]}]({page_of(*self.place(ref))}#{anchor(ref)})"
 
     def resolved(self, node: Node) -> Node:
         if "$ref" not in node:

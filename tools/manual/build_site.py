@@ -20,6 +20,7 @@ from mkdocs.commands.build import build  # type: ignore[import-not-found]
 from mkdocs.config import load_config  # type: ignore[import-not-found]
 from mkdocs.exceptions import Abort  # type: ignore[import-not-found]
 from program_pages import command_pages, settings_page
+from split_pages import RULES, split
 
 HERE = Path(__file__).parent
 MOVED = re.compile(r"This page is now \[.*\]\((.*)\)\.\n")
@@ -36,6 +37,9 @@ def main(root: Path, program: Path, output: Path, recording: Path) -> None:
     references = api_pages(description, json.loads(recording.read_text()))
     references |= command_pages(program) | settings_page(program)
     generated = {f"docs/reference/{name}": text for name, text in references.items()}
+    for page, rule in RULES.items():
+        if page in generated or (root / page).exists():
+            generated |= split(page, generated.get(page) or (root / page).read_text(), rule)
     addresses = page_addresses(root)
     with tempfile.TemporaryDirectory() as folder:
         copy_linked(root, ["README.md", *addresses.values()], generated, Path(folder))
@@ -63,16 +67,27 @@ def page_addresses(root: Path) -> dict[str, str]:
 
 
 def navigation(contents: str, generated: dict[str, str]) -> list[Any]:
-    """A tab for each heading of docs/README.md. A reference gets the pages of its folder."""
+    """A tab for each heading of docs/README.md."""
     tabs: list[Any] = [{"Home": [{"Overview": "README.md"}, {"Contents": "docs/README.md"}]}]
     for part in contents.split("\n## ")[1:]:
-        entries = []
-        for title, link in re.findall(r"^- \[(.+?)\]\((.+?)\)", part, re.MULTILINE):
-            page = os.path.normpath(f"docs/{link}")
-            below = [name for name in generated if name.startswith(page.removesuffix(".md") + "/")]
-            entries.append({title: [{"Overview": page}, *below] if below else page})
-        tabs.append({part.partition("\n")[0]: entries})
+        links = re.findall(r"^- \[(.+?)\]\((.+?)\)", part, re.MULTILINE)
+        pages = ((title, os.path.normpath(f"docs/{link}")) for title, link in links)
+        tabs.append({part.partition("\n")[0]: [entry(*page, generated) for page in pages]})
     return tabs
+
+
+def entry(title: str, page: str, generated: dict[str, str]) -> dict[str, Any]:
+    """Below a page come the pages of its folder, and the parts that it was split into."""
+    stem = page.removesuffix(".md")
+    titles = {name: text.partition("\n")[0].removeprefix("# ") for name, text in generated.items()}
+    below = []
+    for name, heading in titles.items():
+        whole, _, part = heading.partition(": ")
+        if name.startswith(f"{stem}/") and not part:
+            below.append(entry(heading, name, generated))
+        elif name.startswith(f"{stem}-") and whole == titles.get(page):
+            below.append({part[:1].upper() + part[1:]: name})
+    return {title: [{"Overview": page}, *below] if below else page}
 
 
 def write_redirects(addresses: dict[str, str], output: Path) -> None:

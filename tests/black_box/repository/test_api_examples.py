@@ -141,6 +141,23 @@ class Pages(unittest.TestCase):
         self.assertRegex(pages["api/checks.md"], "(?s)" + order)
         self.assertIn("It needs a second node.", pages["api/cluster.md"])
 
+    def test_a_schema_goes_with_the_one_part_that_uses_it_and_leaves_a_link(self):
+        def using(name, *schemas):
+            fields = {one: {"$ref": f"#/components/schemas/{one}"} for one in schemas}
+            content = {"application/json": {"schema": {"properties": fields}}}
+            return {"post": operation(name, "Checks") | {"requestBody": {"content": content}}}
+
+        paths = {"/verify": using("verify", "Both"), "/token": using("issueToken", "Both", "Own")}
+        schemas = {"Both": {}, "Own": {}}
+        api = self.API | {"paths": self.API["paths"] | paths, "components": {"schemas": schemas}}
+        reasons = self.RECORDING["reasons"] | {"issueToken": "No."}
+        pages = api_pages(api, self.RECORDING | {"reasons": reasons})
+        for name, page in (("Both", "checks-schemas.md"), ("Own", "checks-oauth.md")):
+            link = f"[{name}]({page}#schemas-{name})"
+            self.assertIn(f"### {name} ", pages[f"api/{page}"])
+            self.assertIn(link, pages["api/checks-oauth.md"])
+            self.assertIn(f"{link}{{#schemas-{name} .moved}}", pages["api/checks.md"])
+
     def test_an_operation_needs_either_an_example_or_a_reason(self):
         for reasons, named in (({}, "addNode"), ({"addNode": "No.", "getMe": "Stale."}, "getMe")):
             with self.subTest(named), self.assertRaisesRegex(SystemExit, f"{named} needs either"):

@@ -49,7 +49,7 @@ SEARCHES = {
     "How do I create a key": "docs/reference/api/keys.html#createKey",
     "pagination": "docs/reference/conventions.html#pagination",
     "overage": "docs/build/limits.html#overage",
-    "revoking keys": "docs/reference/api/keys.html#revokeKey",
+    "revoking keys": "docs/reference/api/keys-suspend-and-revoke.html#revokeKey",
     "rate limit": "docs/build/limits.html",
     "backup": "docs/operate/backup.html",
     "webh": "docs/build/webhooks.html",
@@ -97,6 +97,32 @@ class Site(TreeCase):
         self.assertIn('href="operate/backup.html"', self.text("docs/backup.html"))
         self.assertNotRegex(self.text("index.html"), r'<(link|script|img)[^>]*"(https?:)?//')
 
+    def test_a_split_page_forwards_its_old_anchors(self):
+        releases = "".join(f"## {name}\n\n### Fixed\n\n" for name in ("Next", "0.2.0", "0.1.0"))
+        result = self.build(
+            {
+                "CHANGELOG.md": f"# Changelog\n\n{releases}[Up](#next)\n\n```\n## Code\n```\n",
+                "docs/README.md": "# Manual\n\n## Reference\n\n- [Changes](../CHANGELOG.md)\n"
+                "- [API](reference/api.md)\n",
+                "README.md": "[A release](CHANGELOG.md#010)",
+            }
+        )
+        self.assertEqual(result.returncode, 0, result.stderr)
+        for page, anchor, part in (
+            ("CHANGELOG", "010", "0.1.0"),
+            ("CHANGELOG", "fixed_2", "0.1.0"),
+            ("docs/reference/api/keys", "suspendKey", "suspend-and-revoke"),
+        ):
+            with self.subTest(anchor):
+                target = f"{page}-{part}.html"
+                link = f'<a class="moved" href="{target.split("/")[-1]}#{anchor}" id="{anchor}">'
+                self.assertIn(link, self.text(f"{page}.html"))
+                self.assertIn("followMovedAnchor", self.text(f"{page}.html"))
+                self.assertRegex(self.text(target), f'<h[23] id="{anchor}">')
+                self.assertIn(f'href="{target}" class="md-nav__link"', self.text("index.html"))
+        self.assertIn('href="CHANGELOG.html#next"', self.text("CHANGELOG-0.1.0.html"))
+        self.assertIn('<h3 id="fixed_1">', self.text("CHANGELOG.html"))
+
     def test_a_broken_link_fails_the_build(self):
         self.assert_fails({"README.md": "[a](docs/gone.md)"}, "gone.md")
 
@@ -135,6 +161,12 @@ class Search(TreeCase):
         for query, page in SEARCHES.items():
             with self.subTest(query):
                 self.assertRegex(str(found[query]), f"^{re.escape(page)}(#|$)")
+
+    def test_the_parts_of_the_api_name_operations_that_exist(self):
+        subjects = runpy.run_path(ROOT / "tools/manual/api_parts.py")["PARTS"]
+        listed = {name for parts in subjects.values() for part in parts.values() for name in part}
+        description = (ROOT / "http/openapi.yaml").read_text()
+        self.assert_none(listed - set(re.findall(r"operationId: (\w+)", description)))
 
     def test_keywords_belong_to_pages_that_exist(self):
         pages = runpy.run_path(ROOT / "tools/manual/search_hints.py")["KEYWORDS"]
