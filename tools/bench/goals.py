@@ -12,7 +12,7 @@ from typing import Any
 
 from background.report import setup_name
 from common import percentile, table
-from guards.figures import FIGURES, TUTORIAL_FIGURES
+from guards.figures import FIGURES, PAID, TUTORIAL_FIGURES, UNBATCHED, Figure
 
 Document = dict[str, Any]
 Read = Callable[[Document], float]
@@ -160,6 +160,8 @@ class Bound:
         now, met = self.reached(document), "not measured"
         if now is not None:
             met = "yes" if (now >= self.least if self.least else now <= self.most) else "**no**"
+        if met == "yes" and document.get("is_smaller"):
+            met = "yes, at a tenth of the size"
         if met == "yes" and not document.get("complete", True):
             met = "yes, as far as it ran"
         bound = f"at least {self.least:,}" if self.least else f"at most {self.most:,}"
@@ -174,6 +176,10 @@ def to_copy(size: int) -> Read:
     return quotient(
         job("import", size=size), lambda document: job("copy", size=size)(document["copy"])
     )
+
+
+def part_of(figure: Figure) -> str:
+    return "quotas" if figure.rounds in (PAID, UNBATCHED) else "applications"
 
 
 def slowest_page(document: Document) -> float:
@@ -217,7 +223,7 @@ GOALS = (
     *(Bound(part, "checks a second / bare", TO_BARE, least=0.95) for part in CHECKS),
     *(Bound(part, "p99 / nginx", TO_NGINX, most=1.5) for part in CHECKS),
     *(
-        Bound("applications", one.title, at("rounds", pick=one.median), one.least, one.most)
+        Bound(part_of(one), one.title, at("rounds", pick=one.median), one.least, one.most)
         for one in FIGURES
         if one.least or one.most
     ),
