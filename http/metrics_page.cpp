@@ -218,7 +218,9 @@ void add_light_edges(MetricsPage& page, const Cluster& cluster, const Edges& edg
 }
 
 void add_waiting_checks(MetricsPage& page, std::size_t checks) {
-    page.gauge("keyledger_checks_waiting", "Number of checks waiting for a commit.",
+    page.gauge("keyledger_checks_waiting",
+               "Number of checks waiting for a commit. At limits.queue_max, further ones get 503 "
+               "at once.",
                static_cast<double>(checks));
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // Takes checks to the leader, and sees to it that each costs once if its caller gets the answer,
-// and nothing otherwise. README.md describes the protocol.
+// and nothing otherwise. docs/contributing/forwarding.md describes the protocol.
 
 #include "http/forward/check_list.hpp"
 #include "http/forward/unsettled_file.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // The checks that a node or light edge asks the leader to decide, in batches that are safe to
-// repeat. http/forward/README.md describes the protocol.
+// repeat. docs/contributing/forwarding.md describes the protocol.
 
 #include "ledger/base/sha256.hpp"
 #include "ledger/decide/decide.hpp"

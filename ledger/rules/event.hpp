@@ -58,7 +58,8 @@ struct Actor {
     friend bool operator==(const Actor&, const Actor&) = default;
 };
 
-// A check with an Idempotency-Key that shares its event with others (http/forward/README.md).
+// A check with an Idempotency-Key that shares its event with others
+// (docs/contributing/forwarding.md).
 struct SharedCheck {
     Digest slot{}, request{};    // as below
     std::uint64_t claim = 0;     // of the attempt that was charged

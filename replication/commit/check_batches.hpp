@@ -1,6 +1,6 @@
 #pragma once
 // The leader's side of numbered checks: decides each once, and refunds those that are withdrawn.
-// http/forward/README.md describes the protocol.
+// docs/contributing/forwarding.md describes the protocol.
 
 #include "ledger/log/idempotency_row.hpp"
 #include "ledger/policy/circumstances.hpp"

@@ -1,5 +1,6 @@
 #pragma once
-// The bodies of POST /v1/edge/allowance and POST /v1/edge/check. README.md has their format.
+// The bodies of POST /v1/edge/allowance and POST /v1/edge/check. docs/contributing/edge-protocol.md
+// has their format.
 
 #include "ledger/decide/check_batch.hpp"
 #include "ledger/decide/decide.hpp"

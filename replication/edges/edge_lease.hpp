@@ -1,5 +1,5 @@
 #pragma once
-// A light edge's side of the read leases of one run, without I/O. replication/leases/README.md has
+// A light edge's side of the read leases of one run, without I/O. docs/contributing/leases.md has
 // the protocol.
 
 #include "replication/leases/edge_status.hpp"

@@ -1,5 +1,6 @@
 #pragma once
-// The messages of an edge's feed, and their signed frames. README.md describes the bytes.
+// The messages of an edge's feed, and their signed frames. docs/contributing/edge-protocol.md
+// describes the bytes.
 
 #include "ledger/base/fields.hpp"
 #include "ledger/log/feed_heads.hpp"

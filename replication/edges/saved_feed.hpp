@@ -1,5 +1,6 @@
 #pragma once
-// The file in which a light edge keeps its signed snapshot and feed. README.md describes the bytes.
+// The file in which a light edge keeps its signed snapshot and feed.
+// docs/contributing/edge-protocol.md describes the bytes.
 
 #include "ledger/base/result.hpp"
 #include "ledger/log/descriptor.hpp"

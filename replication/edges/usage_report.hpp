@@ -1,5 +1,6 @@
 #pragma once
-// A light edge's usage reports, as they are kept on its disk and sent. README.md has the format.
+// A light edge's usage reports, as they are kept on its disk and sent.
+// docs/contributing/edge-protocol.md has the format.
 
 #include "ledger/base/random.hpp"
 #include "ledger/proof/signed_note.hpp"

@@ -1,6 +1,7 @@
 #pragma once
 // The leader's side of the read leases of light edges: one LeaseBook for each group. A holder is
-// one run of an edge, and an index is the seq of the group's feed head. README.md has the protocol.
+// one run of an edge, and an index is the seq of the group's feed head. docs/contributing/leases.md
+// has the protocol.
 
 #include "ledger/rules/edges.hpp"
 #include "replication/leases/edge_status.hpp"

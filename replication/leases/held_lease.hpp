@@ -1,6 +1,6 @@
 #pragma once
-// Each node's side of read leases: whether it may answer a check from its own tables. README.md has
-// the order of steps.
+// Each node's side of read leases: whether it may answer a check from its own tables.
+// docs/contributing/leases.md has the order of steps.
 
 #include "ledger/base/random.hpp"
 #include "ledger/base/time.hpp"

@@ -1,6 +1,7 @@
 #pragma once
 // The leader's side of "revoked means revoked, everywhere, when the answer comes": which node may
-// still accept checks without knowing a change, and until when. README.md has the order of steps.
+// still accept checks without knowing a change, and until when. docs/contributing/leases.md has the
+// order of steps.
 //
 // A node may answer checks by a lease: (C, end), good while it shows the ledger as of Raft index C
 // or later and its own clock is before the end. So a change at index R is known to every check from

@@ -1,6 +1,6 @@
 #pragma once
-// Keeps this node's lease, and the book of all of them where it leads: the steps that README.md
-// lists, in their order.
+// Keeps this node's lease, and the book of all of them where it leads: the steps that
+// docs/contributing/leases.md lists, in their order.
 
 #include "replication/leases/boot_clock.hpp"
 #include "replication/leases/held_lease.hpp"

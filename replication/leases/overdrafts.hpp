@@ -1,6 +1,6 @@
 #pragma once
 // The units that this node has allowed from overdrafts, until its tables show that the ledger has
-// charged them. README.md explains the bound that follows.
+// charged them. docs/contributing/leases.md explains the bound that follows.
 
 #include "ledger/rules/meter_quota.hpp"
 #include "projections/tables/tables.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // Finds the keys that are due for a warning or a suspension under `suspendUnusedAfter`.
-// docs/build/unused-keys.md has the rules.
+// docs/build/rotating.md and docs/contributing/notices.md have the rules.
 
 #include "ledger/base/result.hpp"
 #include "ledger/rules/command.hpp"

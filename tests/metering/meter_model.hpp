@@ -1,6 +1,6 @@
 #pragma once
-// The rules of docs/build/meters.md for one meter of the customer `ann`, on a plain list of every
-// unit. It includes nothing of the server.
+// The rules of docs/build/meters.md and docs/reference/billing-rules.md for one meter of the
+// customer `ann`, on a plain list of every unit. It includes nothing of the server.
 
 #include "tests/metering/steps.hpp"
 

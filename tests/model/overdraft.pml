@@ -1,4 +1,4 @@
-/* One quota with an overdraft, on two nodes: replication/leases/README.md.
+/* One quota with an overdraft, on two nodes: docs/contributing/leases.md.
    No order of steps allows more than the limit, one overdraft for each node, and what crashes lose. */
 
 #define NODES 2

@@ -11,7 +11,8 @@ WEIGHTS = (
     (r"docs/reference/(commands|settings)", 0.6),
     (r"docs/reference/errors", 1.6),  # It has each code only once, in a table.
     (r"docs/reference/older-releases", 0.4),
-    (r"docs/contributing/(imports|notices)", 0.6),  # They have details that users look up.
+    # These have details that users look up.
+    (r"docs/contributing/(imports|notices|audit-records|restores)", 0.6),
     (r"docs/contributing/|CHANGELOG|tools/bench/RESULTS", 0.15),
     (r"docs/README|tools/gateways/.*/", 0),
     (r"docs/|README|SECURITY|tools/gateways/", 1),

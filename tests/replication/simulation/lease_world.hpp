@@ -123,7 +123,8 @@ private:
     void run_regularly(Node& node);
     void send(const Node& from, NodeId to, std::function<void(Node&)> receive);
 
-    // How a node wires its two sides to what happens: the order of steps that README.md asks for.
+    // How a node wires its two sides to what happens: the order of steps that
+    // docs/contributing/leases.md asks for.
     void know_term(Node& node, std::uint64_t term);
     void tell_if_alone(Node& node);
     void apply(Node& node, std::uint64_t through);

@@ -395,7 +395,7 @@ private:
             if (std::ranges::any_of(lost_.others, is_final))
                 api_.fail(
                     "warning: statements became final in the other copy. If you invoiced "
-                    "them, their lost units will be billed again: see docs/operate/backup.md",
+                    "them, their lost units will be billed again: see docs/operate/restore.md",
                     ExitCode::success);
             const std::string question = "Bill the lost units of " + payers + "?";
             if (const auto refused = refused_by_person(api_, "bill", question)) return *refused;
