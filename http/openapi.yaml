@@ -68,13 +68,19 @@ tags:
       Proofs that anyone can verify, in public formats. Events are the leaves of a Merkle tree (RFC 6962) with a
       signed root; the `seq` of an event is the index of its leaf.
   - name: Checks
-    description: Check whether a token is valid for a request. For gateways and services.
+    description: |
+      Check whether a token is valid for a request. For gateways and services.
+
+      A light edge serves `/v1/verify` and its batches, `/v1/authorize`, `/v1/ext-authz`, `/v1/introspect`, `/v1/me`,
+      `/v1/errors`, and its own health and metrics. It forwards charges and refunds for its group's keys and
+      customers. Other routes, including those for credits, return 404. A caller's key with any scope but `keys:check`
+      or `keys:verify` gets 401 there.
   - name: Cluster
     description: The nodes of the cluster, and its leader.
   - name: Upstream
     description: |
-      What light edges ask of voters. Applications don't call these routes; `replication/edges/README.md` in the
-      source describes their messages.
+      What light edges ask of voters. Applications don't call these routes; the manual's page
+      `docs/contributing/edge-protocol.md` describes their messages.
   - name: People
     description: People, workloads, and the document that says whose tokens open sessions.
   - name: Portal
@@ -712,7 +718,8 @@ paths:
       summary: Create a plan
       description: |
         Scope `workspaces:write`. A plan is a named set of limits. Every customer, account or key that names it in
-        `plan` gets these limits, with counters of its own. Needs ledger format 4.
+        `plan` gets these limits, with counters of its own. A workspace can have 1,000 plans, including deleted ones.
+        Needs ledger format 4.
 
         If a key or plain account has its own quota and omits `window`, the omitted fields are copied from the plan
         once. Its `billingAnchor` is copied into that quota too, unless the request gives an `anchor`.
@@ -2571,7 +2578,7 @@ paths:
         works until `grace` has passed, so that the client has time to switch.
 
         Without a grace period, all older tokens stop working immediately, including those that are in an earlier
-        grace period.
+        grace period. A new grace period never extends an earlier one, but shortens it if it ends sooner.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2919,7 +2926,9 @@ paths:
       tags: [Keys]
       operationId: resumeKey
       summary: Resume a suspended key
-      description: Scope `keys:write`. Ends a suspension, so that the key's token works again.
+      description: |
+        Scope `keys:write`. Ends a suspension, so that the key's token works again. Resuming a person or workload
+        doesn't bring their sessions back.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -3836,15 +3845,17 @@ paths:
     get:
       tags: [Events]
       operationId: exportUsage
-      summary: Export usage for invoices, by key, owner or account
+      summary: Export usage by key, owner or account
       description: |
-        Scope `keys:read`. Times are exact unless the answer says `rounded`; a distance of whole days means the start
-        of that day in UTC. A unit counts for the owner and account that had the key when it was used. An unknown
-        environment or account is refused. Keys without one, and those of erased owners, share a row with null.
-        Charges to a plain account itself appear only with `by=account`.
+        Scope `keys:read`. To bill customers, use statements: an export doesn't say how units were paid, and leaves
+        out meters. Times are exact unless the answer says `rounded`; a distance of whole days means the start of that
+        day in UTC. A unit counts for the owner and account that had the key when it was used. An unknown environment
+        or account is refused. Keys without one, and those of erased owners, share a row with null. Charges to a plain
+        account itself appear only with `by=account`.
 
         An answer without the line of totals is incomplete. Ignore empty lines. The answer is 503 while the node
-        builds its usage index.
+        builds its usage index. In a cluster, send `X-Ledger-At-Least: latest`, so that a node that lags catches up
+        first.
 
         Charges and refunds to a customer also count by owner, in the environment of the customer's account. Unknown
         tokens and credits aren't counted, nor is usage from before an import (version 0.3.0 charged it). Owners
@@ -4742,6 +4753,9 @@ paths:
         Scope `cluster:write`; not available to a key that is bound to a workspace. Sets the cluster's
         `newestBackupAt` and the metric `keyledger_backup_last_seconds` to the present time. Any node takes the
         call, and the others learn of it within seconds. It writes no event.
+
+        Use it for disk snapshots, and for `keyledger backups create --data` on a copy. Without a body, it also tells
+        the alert to expect one backup a day.
       requestBody:
         content:
           application/json:
@@ -4941,7 +4955,15 @@ paths:
 
         To resume or invite a blocked person, you need all scopes of whoever suspended or revoked them. If your access
         came from that person, you can resume, invite or erase them only if you blocked them yourself. Revoking a
-        suspended invitation needs the same authority as resuming it. Neither expiry nor erasure ends a block.
+        suspended invitation lifts its block, even after it has expired, and so needs the same authority as resuming
+        it. Neither expiry nor erasure ends a block. After an erasure, a weaker caller's invitation admits nobody.
+
+        Revoking a revoked person doesn't add your authority to their block. To add it, invite them and suspend that
+        invitation, which blocks only that address.
+
+        An expired invitation that gave less than the rules would give blocks its person. To revoke or replace it, you
+        need the scopes of the rule that matches them. If an open invitation outranks a rule that gives more, you need
+        that rule's scopes to revoke it (403 `would_widen`), and then get the warning `rule_takes_over`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -5056,12 +5078,13 @@ paths:
         A workload signs in at `/v1/token`, without `scope`. Only a token's first exchange counts against the
         workload's rate limit, so replays can't lock out other jobs. The same limit applies to each token, and twice
         that to all repeats; a new leader may count from zero. `allowedIps` applies to exchanges and sessions. Its
-        sessions can't open further sessions.
+        sessions can't open further sessions. Any change of the workload, or of its entry in `issuers`, ends them.
 
         A claim must name your organization or project at GitHub, GitLab.com, Codeberg, Buildkite, CircleCI,
-        Codefresh, HCP Terraform, Scalr, env0, Google, Vercel, Modal, Depot, Namespace, DVC Studio, Shisho Cloud
-        and Upbound. GitHub needs an ID; elsewhere `project_path=acme/*` or a similar name also counts. With any
-        other issuer, testSso warns unless the trust requires a `sub`.
+        Codefresh, HCP Terraform, Scalr, env0, Google, Vercel, Modal, Depot, Namespace, DVC Studio, Shisho Cloud and
+        Upbound. GitHub needs an ID; elsewhere `project_path=acme/*` or a similar name also counts. With any other
+        issuer, testSso warns unless the trust requires a `sub`. A prefix of `sub` is specific enough if it has at
+        least two colons or slashes.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -5300,8 +5323,9 @@ paths:
       operationId: finishSso
       summary: Trade the identity provider's code for a session
       description: |
-        A code works once, so start again after any failure. 401 `token_rejected` names the failed `check`. A 403 has
-        the rule `no_role`, `groups_overage` or `person_blocked`. 503 `provider_unavailable` has its cause in `detail`.
+        A code works once, so start again after any failure, including `outcome_unknown`. 401 `token_rejected` names
+        the failed `check`. A 403 has the rule `no_role`, `groups_overage` or `person_blocked`. 503
+        `provider_unavailable` has its cause in `detail`.
 
         Userinfo is asked for missing claims, but never at AD FS, and at Entra ID only if a rule reads a name or
         `email`. If it doesn't answer with plain JSON, the sign-in goes on unless a missing claim could change the
@@ -5315,6 +5339,9 @@ paths:
 
         A sign-in with another role, name or address ends the person's older sessions. `no_role` removes the scopes
         that rules gave them, which ends their sessions too.
+
+        `groups_overage` means that the provider left out the groups of a person who wasn't invited and matches no
+        earlier rule.
       security: []
       requestBody:
         required: true
@@ -5431,18 +5458,25 @@ paths:
         `PATCH /portal/acme/v1/customer` with `{"overageCaps": {"emails": 100}}` sets one, and `null` removes
         it. The response is 204.
 
-        A customer can set only `name`, `environment`, `scopes`, `resource`, `expiresAt` and `notBefore` of a key,
-        and a `grace` of up to the workspace's `portal.maxGrace`. With the right `origins`, they also choose the
-        `allowedOrigins` of a new key, and can replace those of a key that has some.
-        If the owner is a customer, or becomes one through `defaultPlan`, new keys have the customer's limits, and
-        the session's are ignored. A closed customer gets no session (409), nor does any other owner under `requireCustomer`.
-        Otherwise, a new key gets the session's `account`, `plan`, `quota` and `rateLimit`. For each that is omitted,
-        and for `allowedIps`, it inherits the strictest of the owner's keys. Keys with the same limit share it.
-        Other fields that are omitted set no limit.
+        A customer can set only `name`, `environment`, `scopes`, `resource`, `expiresAt` and `notBefore` of a key, and
+        a `grace` of up to the workspace's `portal.maxGrace`. With the right `origins`, they also choose the
+        `allowedOrigins` of a new key, and can replace those of a key that has some. If the owner is a customer, or
+        becomes one through `defaultPlan`, new keys have the customer's limits, and the session's are ignored. A
+        closed customer gets no session (409), nor does any other owner under `requireCustomer`. Otherwise, a new key
+        gets the session's `account`, `plan`, `quota` and `rateLimit`. For each that is omitted, and for `allowedIps`,
+        it inherits the strictest of the owner's keys. Keys with the same limit share it. Other fields that are
+        omitted set no limit. So without `defaultPlan` and `requireCustomer`, the keys of an unknown or erased owner
+        have only the session's limits.
 
         A customer never sees their record's ID, name or metadata. Other owners see up to four meters. A rotation
         that revives a key that expired under `maxKeyLifetime` also needs the right `create`. Origins of apps and
         with `:*` are refused below ledger format 4, so that a customer can't prevent a downgrade.
+
+        A suspended or expired customer can see their usage and set caps, but can't create keys. A new key gets 409
+        `too_many_new_keys` if 100 of the keys that the owner got in the last 24 hours are already revoked or expired.
+        It also does if the owner has 1,000 keys more than `keysMax`, or 1,000 without it, counting revoked and
+        expired ones. Each key that you create for them allows 20 more. A replaced key's rate window continues in the
+        new key.
       requestBody:
         required: true
         content:
@@ -6858,7 +6892,8 @@ paths:
         remains. The request needs at least one of `owner`, `mentions`, `account` and `webhook`.
 
         Every node then deletes the values from all its files. The response is 202 until all nodes have done so:
-        `GET /v1/erasures/{seq}` shows the progress.
+        `GET /v1/erasures/{seq}` shows the progress. To erase many people, don't wait for each erasure to finish, so
+        that a node can handle them in one pass over its files.
 
         If the owner has keys that still work, say with `keys` what happens to them; otherwise the response is
         409 `owner_has_keys`. Keys that are kept have no owner any more.
@@ -7143,9 +7178,10 @@ paths:
         suspended or revoked. Client addresses are ignored. A page can have fewer items than `limit`, or none,
         and still have a `nextCursor`.
 
-        With `since` or `until`, it returns the keys that could use the scope at any time in that range. An item has
-        `from` and `to`, and ends where the key's name, owner, resource, or held or usable scopes change. All
-        items of a key and scope are on the same page, which can then exceed `limit`.
+        With `since` or `until`, it returns the keys that could use the scope at any time in that range. The range
+        doesn't end at the present, so if `until` is in the future, an item's `to` can be too. An item has `from` and
+        `to`, and ends where the key's name, owner, resource, or held or usable scopes change. All items of a key and
+        scope are on the same page, which can then exceed `limit`.
 
         For `system`, it lists who could call the admin API, or sign in to do so. People come last, each with
         all their items on one page. The first page also has `otherWays`, unless the caller is bound.
@@ -7231,7 +7267,8 @@ paths:
 
         The caller needs a key of `system` with `keys:check` or `keys:verify`, unless it is trusted. A caller is
         trusted on the unix socket, with a client certificate, or from an address in `trusted_networks` if it sends
-        neither `Forwarded` nor `X-Forwarded-For`.
+        neither `Forwarded` nor `X-Forwarded-For`. If a trusted caller sends a key anyway, that key's scopes and
+        limits apply.
 
         With `"answer": true`, the response also has the status, headers and body to send to the client, so middleware
         needs only this one call. The response is then 404 if `workspace` does not exist.
@@ -7240,9 +7277,9 @@ paths:
         check with `durable`. All others, including those that a quota lease or an overdraft pays for, are recorded
         within the flush interval.
 
-        With an `Idempotency-Key`, a repeated check consumes its `cost` only once. For a quota with `lease` or
-        `overdraft`, this also needs `durable`. The repeat tests the key again in its current state, but only the
-        first request counts toward its rate limit.
+        With an `Idempotency-Key`, a repeated check consumes its `cost` only once. For a quota with `lease`,
+        `overdraft` or unlimited `overage`, this also needs `durable`. The repeat tests the key again in its current
+        state, but only the first request counts toward its rate limit.
       parameters:
         - name: Idempotency-Key
           in: header
@@ -7258,9 +7295,12 @@ paths:
             Send this if one request is checked twice, so that it is billed once. The value is the `keyId` of the
             first check, a space, and the units that the request has paid. If the token belongs to that key, the
             second check tests everything as usual, but doesn't count toward the rate limit, and spends only the
-            amount by which its `cost` exceeds those units. If the first result has `meters`, append a space and
-            `NAME=UNITS` for each: the check then counts only the rest on those meters, also toward named rate limits.
-            Older servers ignore this header.
+            amount by which its `cost` exceeds those units. Both checks are recorded, so that an audit sees each scope
+            that was used. If the token belongs to another key, the header is ignored. If the first result has
+            `meters`, append a space and `NAME=UNITS` for each of up to 32, as in `KEY_ID 1 emails=3 search=1`. The
+            second check's own `meters` must be the totals for the request. It then counts only the rest on those
+            meters, also toward named rate limits. A meter on which nothing is added can't deny the check, even if it
+            is in debt. Older servers ignore this header.
           schema:
             type: string
             pattern: '^key_[0-7][0-9A-HJKMNP-TV-Z]{25} ([0-9]{1,9}|1000000000)( [A-Za-z][A-Za-z0-9_.-]{0,39}=([0-9]{1,9}|1000000000)){0,32}$'
@@ -7334,12 +7374,12 @@ paths:
       operationId: verifyBatch
       summary: Check several tokens
       description: |
-        Each check gets the status and the body that `/v1/verify` would have returned for it, and is limited,
-        recorded and billed as if it had come alone. That includes the caller's own key, which is used once for
-        each check. The checks run concurrently, and those that must be recorded first share a commit.
-        The request is refused as a whole if its caller may not check keys, or if it is not a list of 1 to 256
-        checks within `limits.body_bytes_max`. Its headers `X-Keyledger-Paid` and `X-Keyledger-Receipt` apply to each
-        check that has no `paid` or `receipt` of its own.
+        Each check gets the status and the body that `/v1/verify` would have returned for it, and is limited, recorded
+        and billed as if it had come alone. That includes the caller's own key, which is used once for each check. The
+        checks run concurrently, and those that must be recorded first share a commit. If two checks compete for a
+        quota's last unit, either may get it. The request is refused as a whole if its caller may not check keys, or
+        if it is not a list of 1 to 256 checks within `limits.body_bytes_max`. Its headers `X-Keyledger-Paid` and
+        `X-Keyledger-Receipt` apply to each check that has no `paid` or `receipt` of its own.
 
         The results come in the order of the checks, when all are known. With `Accept: application/x-ndjson`, each
         is sent on a line of its own as soon as it is known, so that none waits for a slower one; `index` then says
@@ -7348,7 +7388,9 @@ paths:
       parameters:
         - name: Idempotency-Key
           in: header
-          description: Gives each check without an `idempotencyKey` one that is made from this key and its position.
+          description: |
+            Gives each check without an `idempotencyKey` one that is made from this key and its position. It therefore
+            protects only a retry of the whole batch.
           schema:
             type: string
             minLength: 1
@@ -7420,6 +7462,9 @@ paths:
         The request waits up to 1.5 seconds for a check that is recorded after its response. If the recorded usage
         doesn't cover the check by then, the response is 409 `check_not_recorded`. Try again later, unless another
         refund has already taken its units. 400 `invalid_receipt` and 409 `receipt_expired` are final.
+
+        A check whose node is cut off can't be refunded until that node has reported it. Attempts of a check with the
+        same `Idempotency-Key` are one check, whoever makes them. After its refund, another attempt pays again.
       requestBody:
         required: true
         content:
@@ -7495,6 +7540,9 @@ paths:
         A gateway that drops the body of a denial, as nginx does, can send `X-Keyledger-Want-Cause` with any value.
         The denial may then have `X-Keyledger-Cause`, with which `/v1/errors/{workspace}/{code}` gives the same
         message.
+
+        A light edge returns 404 for a workspace outside its group. Its 403 has no quota in the `RateLimit` headers,
+        so that a denial never waits for the leader.
       security:
         - caller: []
         - {}
@@ -7721,7 +7769,8 @@ paths:
       description: |
         Returns the key whose token the request carries, so that a client can look up its own scopes and limits. It
         works for every valid key of any workspace, and counts as a check, but consumes no quota. A key with
-        `allowedOrigins` needs a matching `Origin` or `Referer`.
+        `allowedOrigins` needs a matching `Origin` or `Referer`. For a derived token, the response leaves out the
+        key's owner, metadata and customer.
       responses:
         '200':
           description: The key, without its token.
@@ -7755,14 +7804,16 @@ paths:
       description: |
         `client_credentials` trades a key for a short-lived JWT that ends with the key and spends its limits. The
         client ID and secret are the key's ID and token, in the form or by HTTP Basic. The workspace needs
-        `derivedTokens`. The request counts as a check with cost 0.
+        `derivedTokens`. The request counts as a check with cost 0. The route allows no CORS. Light edges check
+        derived tokens, but can't issue them, because they have no signing key.
 
-        The token's lifetime is also cut to the key's expiry and to a rotation's grace period. It has no refresh token.
-        It is signed with Ed25519, and has the claims `iss`, `aud` (the workspace), `sub` (the key's ID),
-        `secret_version`, `scope`, `iat`, `exp`, `jti` and, if it is bound, `keyledger_resource` and `origin`. `iss` is
-        the `url` of the identity document, or else comes from `Host` and `X-Forwarded-Proto`. If token and key no
-        longer share a scope, every check is denied with `insufficient_scope`. A stale node doesn't forward its checks
-        to the leader, even durable ones.
+        The token's lifetime is also cut to the key's expiry and to a rotation's grace period. It has no refresh
+        token. It is signed with Ed25519, and has the claims `iss`, `aud` (the workspace), `sub` (the key's ID),
+        `secret_version`, `scope`, `iat`, `exp`, `jti` and, if it is bound, `keyledger_resource` and `origin`. `iss`
+        is the `url` of the identity document, or else comes from `Host` and `X-Forwarded-Proto`. A check grants only
+        the scopes that both the token and the key have, and its verdict shows the token's scopes and expiry. If they
+        no longer share a scope, every check is denied with `insufficient_scope`. A stale node doesn't forward its
+        checks to the leader, even durable ones.
 
         - `invalid_client`: the ID or token is wrong, the key isn't active, or the token is itself derived.
         - `unauthorized_client`: `derivedTokens` is off, the key is an admin key or has `allowedOrigins`, or
@@ -8700,7 +8751,8 @@ webhooks:
       operationId: onKeyUpdated
       summary: A key was changed
       description: |
-        Its scopes or settings were changed, or its older tokens were ended.
+        Its scopes or settings were changed, or its older tokens were ended. After a customer is closed or reopened,
+        `changed` includes `closedAt`.
       security: []
       parameters:
         - $ref: '#/components/parameters/messageIdParam'
@@ -8827,7 +8879,12 @@ webhooks:
       operationId: onKeyQuotaReached
       summary: A key has used most or all of its quota
       description: |
-        Sent at 80 and at 100 percent, each once in a window. Leased units count as spent.
+        Sent at 80 and at 100 percent. Each notice comes once, and again only after a new window, limit or credit.
+        Leased units count as spent.
+
+        The newest credit counts toward the total: with a limit of 10 and a credit of 1,000, the first notice comes
+        when 202 units remain. If the quota allows overage, a third notice, with the field `overage`, says that this
+        is used up too. It comes again if the cap is raised and reached again.
       security: []
       parameters:
         - $ref: '#/components/parameters/messageIdParam'
@@ -8955,11 +9012,15 @@ components:
       type: http
       scheme: bearer
       description: |
-        The token of an administrator key or session, as `Authorization: Bearer TOKEN`.
+        The token of an administrator key or session, as `Authorization: Bearer TOKEN`. The server checks the caller's
+        authority again when it records a change, so revoking a key also fails the changes that it has in progress. A
+        session or sign-in link also ends when the session that created it signs out.
     basic:
       type: http
       scheme: basic
-      description: HTTP Basic authentication, with the token as the password or as the user name.
+      description: |
+        HTTP Basic authentication, with the token as the password or as the user name. Only `/v1/introspect` and
+        `/v1/token` accept it. Other routes refuse it, because browsers resend such credentials without being asked.
     apiKey:
       type: apiKey
       in: header
@@ -8998,9 +9059,11 @@ components:
       in: header
       description: |
         With `current`, a node that would give a stale answer returns 503 `not_current` instead, and counts nothing.
-        Ask the other nodes then, and repeat the check without this header only if none of them is current. Older
-        servers ignore it. A gateway that also sends `X-Keyledger-Decline-With: 404` gets an empty 404 instead of
-        that 503, which lets nginx keep its connection. `/v1/introspect` and `/v1/me` follow this header too.
+        Whatever the workspace's `onStale` is, a node also declines an unknown token once half of its read lease has
+        passed without a renewal, because it may lack new keys. Ask the other nodes then, and repeat the check without
+        this header only if none of them is current. Older servers ignore it. A gateway that also sends
+        `X-Keyledger-Decline-With: 404` gets an empty 404 instead of that 503, which lets nginx keep its connection.
+        `/v1/introspect` and `/v1/me` follow this header too.
       schema:
         type: string
         enum: [current, '']
@@ -9068,9 +9131,9 @@ components:
       in: path
       required: true
       description: |
-        Your ID of the customer, percent-encoded once. `%3A` is always part of the owner: only a literal colon starts
-        an action. Spaces around an owner are ignored, so append `%20` to `.` and `..`, which clients would otherwise
-        remove from the path.
+        Your ID of the customer, percent-encoded once. Don't let a proxy decode the path. `%3A` is always part of the
+        owner: only a literal colon starts an action. Spaces around an owner are ignored, so append `%20` to `.` and
+        `..`, which clients would otherwise remove from the path.
       schema:
         type: string
         minLength: 1
@@ -9356,8 +9419,12 @@ components:
     RateLimitPolicy:
       description: |
         The limits of the key, in the format of draft-ietf-httpapi-ratelimit-headers: `default` counts requests,
-        `quota` counts units, and `account` and `account-quota` are the same for its account. A quota has no `w`
-        if it never resets, or if it has a calendar window.
+        `quota` counts units, and `account` and `account-quota` are the same for its account. A named limit that
+        applied appears under its own name. A quota has no `w` if it never resets, or if it has a calendar window.
+
+        A quota's `q`, and its `r` in `RateLimit`, include its overage. A quota with unlimited overage is left out. At
+        most eight limits are listed, to fit a gateway's buffers; the named ones with the most checks left are omitted
+        first. A 401 has none of these headers, so that the holder of a revoked token can't watch the balance.
       schema:
         type: string
       example: '"default";q=300;w=60, "quota";q=10000;w=2592000'
@@ -9592,9 +9659,9 @@ components:
             $ref: '#/components/schemas/Problem'
     Unavailable:
       description: |
-        `unavailable`: the server can't handle the request now, and nothing was changed. `stale`: the node is
-        not as new as requested, or may lack a revocation. `outcome_unknown`: the change may or may not have
-        been made; a single node never returns this.
+        `unavailable`: the server can't handle the request now, and nothing was changed. `stale`: the node is not as
+        new as requested, or may lack a revocation. `outcome_unknown`: the change may or may not have been made; a
+        single node returns this only while its disk has stalled.
       headers:
         X-Request-Id:
           $ref: '#/components/headers/RequestId'
@@ -9946,8 +10013,8 @@ components:
     TimeZone:
       type: [string, 'null']
       description: |
-        The IANA time zone in which a calendar window starts, such as `Europe/Madrid`. Windows of a fixed length have
-        none. Default: `UTC`.
+        The IANA time zone in which a calendar window starts, such as `Europe/Madrid`. It follows daylight saving
+        time. Windows of a fixed length have none. Default: `UTC`.
       maxLength: 64
       pattern: ^[A-Z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+){0,2}$
       examples: [Europe/Madrid]
@@ -10180,6 +10247,9 @@ components:
         Statements show these units separately, so that you can bill them. Only plans and customers can have it, and
         of a meter's quotas only the one with the longest window. In a `quota`, it needs ledger format 7, and its first
         use moves the ledger there; so does a customer's own 0, which replaces their plan's overage. Default: 0.
+
+        With `unlimited`, the quota can't deny a check, so checks don't wait for the leader. A customer's own `limit`
+        keeps the plan's overage.
       minimum: 0
       maximum: 1000000000000000
       pattern: ^unlimited$
@@ -10188,7 +10258,7 @@ components:
       type: [object, 'null']
       description: |
         The customer's own cap on overage, for each meter. The overage in force is the lower of this cap and the
-        quota's `overage`. The cap on `cost` applies to `quota`.
+        quota's `overage`. The cap on `cost` applies to `quota`. A cap doesn't undo overage that is already used.
       maxProperties: 128
       propertyNames:
         pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
@@ -10201,7 +10271,7 @@ components:
       type: object
       description: |
         A rate limit or quota on one meter. `per` and `except` are only for rates; `timeZone`, `anchor`, `overdraft`
-        and `overage` only for quotas.
+        and `overage` only for quotas. The customer's `billingAnchor` takes priority over `anchor`.
       required: [kind, meter, limit, window]
       properties:
         kind:
@@ -10393,9 +10463,11 @@ components:
     PlanScopes:
       type: [array, 'null']
       description: |
-        The only scopes that keys under the plan can use. It applies at each check, so a change of plan takes effect
-        without a change of the keys. An empty list allows no scope, and null allows all. Omitted if not set. Needs
-        ledger format 6.
+        The only scopes that keys under the plan can use. It covers the keys of the plan's customers and accounts, and
+        keys that name the plan. It applies at each check, so a change of plan takes effect without a change of the
+        keys. An empty list allows no scope, and null allows all. Verdicts, derived tokens and the portal show only
+        the scopes that are left. With `emptyScopes: all`, a key that has no scope left fails every check. Omitted if
+        not set. Needs ledger format 6.
       maxItems: 100
       items:
         $ref: '#/components/schemas/Scope'
@@ -10435,7 +10507,9 @@ components:
           x-omitempty: true
           description: |
             Checks and charges of its keys cost 0, and no quota applies to them. They are still recorded and
-            rate-limited. Earlier usage keeps its cost. Responses omit it unless it is true. Needs ledger format 6.
+            rate-limited. The checks show no quota and get no receipt. Earlier usage keeps its cost. `PATCH` and `PUT`
+            keep the setting if an environment omits it, but `keyledger apply` switches it off. Responses omit it
+            unless it is true. Needs ledger format 6.
     ScopeEntry:
       type: object
       required: [name]
@@ -10592,8 +10666,9 @@ components:
           description: |
             For each kind of resource, the only scopes that a key or derived token has while it is bound to a resource
             of that kind. This applies at each check, so it also narrows older keys, wildcards and empty lists. Kinds
-            that you don't list have no such limit. The scopes must be among the workspace's `scopes`. Omitted if not
-            set. Needs ledger format 5.
+            that you don't list have no such limit. With `emptyScopes: all`, a key that has no scope left fails every
+            check, because an empty list would otherwise mean full access. The scopes must be among the workspace's
+            `scopes`. Omitted if not set. Needs ledger format 5.
           type: [object, 'null']
           maxProperties: 32
           propertyNames:
@@ -10606,8 +10681,9 @@ components:
               $ref: '#/components/schemas/Scope'
         staleFor:
           description: |
-            With `onStale: serve`, a node refuses checks once its last read lease is this old: 1s to 30d. Omitted
-            if there is no limit. It has no effect with `deny`. Needs ledger format 5.
+            With `onStale: serve`, a node refuses checks once its last read lease is this old: 1s to 30d. This also
+            covers the key of the gateway that asks. A node that is cut off follows the value that it last saw.
+            Omitted if there is no limit. It has no effect with `deny`. Needs ledger format 5.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
@@ -10627,12 +10703,19 @@ components:
           description: |
             Suspends keys that were unused for this long, from `1d` to `3650d`, after two notices
             `api_key.unused`. A `UsageGap` after the last one repeats it. Not for `system`. Omitted if not set.
+
+            The notices come seven days and one day before the suspension, but at most a half and then a quarter of
+            the period before it. The period also starts again when a key's `notBefore` passes or is changed, its
+            expiry is extended after it had expired, its account is resumed, or it leaves its account. Charges and
+            other edits don't count as use, and a customer is never suspended for being unused.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
           x-omitempty: true
         derivedTokens:
-          description: Lets keys derive tokens at `/v1/token`. Not for `system`. Omitted if not set.
+          description: |
+            Lets keys derive tokens at `/v1/token`. While it is not set, all derived tokens are denied. They work
+            again if you set it again. Not for `system`. Omitted if not set.
           oneOf:
             - $ref: '#/components/schemas/DerivedTokenSettings'
             - type: 'null'
@@ -10701,14 +10784,17 @@ components:
           items:
             type: string
         texts:
-          description: Texts of the page that replace its own, by language.
+          description: |
+            Texts of the page that replace its own, by language. If `rotate` is one word, such as `Renew`, dialogs use
+            it as their verb too.
           oneOf:
             - $ref: '#/components/schemas/PortalTexts'
             - type: 'null'
         maxGrace:
           description: |
             The longest `grace` that a customer can choose when they rotate a key, up to `30d`. Without it, the old
-            token stops at once. Needs ledger format 4.
+            token stops at once. The customer can also stop it early. Lowering the maximum doesn't shorten a grace
+            period that has begun. Needs ledger format 4.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
@@ -10728,7 +10814,9 @@ components:
       properties:
         color:
           type: [string, 'null']
-          description: The main color. The page derives readable shades of it for both color schemes.
+          description: |
+            The main color. The page derives readable shades of it for both color schemes, in which text has a
+            contrast of 4.5:1.
           pattern: '^#([0-9a-fA-F]{3}){1,2}$'
           examples: ['#5b3df5']
         font:
@@ -10743,7 +10831,9 @@ components:
           examples: [8px]
         logo:
           type: [string, 'null']
-          description: A PNG, JPEG, WebP or SVG file of up to 12,000 bytes, as `data:image/png;base64,...`.
+          description: |
+            A PNG, JPEG, WebP or SVG file of up to 12,000 bytes, as `data:image/png;base64,...`. It is shown 32 pixels
+            high. It stays in the workspace's history, and can't be erased.
         darkLogo:
           type: [string, 'null']
           description: |
@@ -10840,7 +10930,8 @@ components:
           description: |
             The address of the page, with the token in its fragment. Send the customer there, or show it in a frame.
             It begins with the setting `portal_url`. Without that setting, it begins with the URL in the request's
-            header `X-Keyledger-Url`, or else with the request's host and `X-Forwarded-Prefix`.
+            header `X-Keyledger-Url`, or else with the request's host and `X-Forwarded-Prefix`. To renew a session in
+            a frame without losing what the customer has typed, set the frame's `src` to the new URL.
         token:
           type: string
           description: The session's token, for calling the routes below `/portal/{workspace}` yourself.
@@ -10872,6 +10963,11 @@ components:
           description: |
             What the customer may do: `create`, `rotate` and `revoke` keys, set their `origins`, and set `caps` on
             overage. Default: all but `origins`. With an empty list, the customer can only look.
+
+            A session gets `caps` only if the owner is or will be a customer, and has overage, named limits or a
+            workspace with meters. With `origins`, customers can't remove all origins of a key, because its token is
+            public, nor add any to a server's key. To allow only keys with origins, create those yourself, and omit
+            `create`.
           maxItems: 5
           items:
             type: string
@@ -10915,7 +11011,9 @@ components:
                 maxLength: 200
         keysMax:
           type: [integer, 'null']
-          description: How many keys the owner can have at a time. Revoked and expired keys don't count.
+          description: |
+            How many keys the owner can have at a time, including those that the session can't see. Revoked and
+            expired keys don't count.
           minimum: 1
           maximum: 100000
         account:
@@ -11360,7 +11458,9 @@ components:
           $ref: '#/components/schemas/TimeOrNull'
           description: When the key was revoked. Null if it isn't revoked.
         lastUsedAt:
-          description: The time of the newest allowed check. Null if there was none.
+          description: |
+            The time of the newest allowed check. Null if there was none. It is also null in the responses of a light
+            edge, which doesn't receive the checks that other nodes answer.
           $ref: '#/components/schemas/TimeOrNull'
         usesAsOf:
           description: |
@@ -12376,9 +12476,11 @@ components:
         - `NoticeRaised`: the type of a `notice` about `keyId` that no other event causes, and its values
         - `DeliveriesStated`: the `cursor` of a webhook, the notices that are set `aside`, and those that were
           given up since the last such event (`givenUp`); `gone` is there if the receiver has answered 410
-        - `UsageGap` of `node` "0": events of any type may be missing between `from` and `until`. It has a `cause`
-          (`restore` or `recovery`), the number of `keptEvents`, and for a restore the `backup`: when it was `made`,
-          and the `size` of its checkpoint
+        - `UsageGap` of `node` "0": events of any type may be missing between `from`, the time of the last kept event,
+          and `until`, that of the first start or the recovery. Its actor is `system`. It has a `cause` (`restore` or
+          `recovery`), the number of `keptEvents`, and for a restore the `backup`: when it was `made`, and the `size`
+          of its checkpoint. `made` is from the unsigned manifest, so the period doesn't depend on it. Each node that
+          ran during the backup also gets a gap of its own; these gaps overlap, so don't add up their lengths
         - `EdgeGroupSet`: all settings of the edge group `groupId`, or that it is `removed`
         - `EdgeStarted`: a light `edge` began the run `boot`, with its `groupId` and `publicKey`
         - `EdgeStopped`: that run ended; unless it is `clean`, a `UsageGap` precedes this event
@@ -12553,8 +12655,8 @@ components:
     ClaimRules:
       type: object
       description: |
-        All must match. A claim matches if it equals the text, number or boolean, or is a list that contains it. A
-        name that starts with `/` is a JSON Pointer.
+        All must match. A claim matches if it equals the text, number or boolean, or is a list that contains it. Case
+        matters. A name that starts with `/` is a JSON Pointer.
       maxProperties: 20
       additionalProperties: true
     RoleRule:
@@ -13491,7 +13593,8 @@ components:
         cost:
           type: [integer, 'null']
           description: |
-            The units that this check adds to the usage, and takes from a quota. Default: 1.
+            The units that this check adds to the usage, and takes from a quota. Default: 1. Introspection and
+            requests to the admin API always cost 1.
           minimum: 0
           maximum: 1000000000
         durable:
@@ -13605,8 +13708,9 @@ components:
           type: string
           description: |
             A receipt with which `/v1/verify:refund` takes this check back. Present if the request has
-            `X-Keyledger-Receipt`, the check spent units, and its caller sent a key. An edge gives none until it has
-            reached a leader of this version.
+            `X-Keyledger-Receipt`, the check spent units, and its caller sent a key. A full edge fetches the key for
+            signing receipts when it first needs it, so an edge gives none until it has reached a leader of this
+            version.
         namedLimits:
           $ref: '#/components/schemas/NamedLimitStates'
         meters:
@@ -14245,7 +14349,13 @@ components:
           description: The number of the owner's keys that are not revoked.
           type: integer
         warnings:
-          description: Present if new keys in the portal lose a restriction, or limits stay on keys.
+          description: |
+            Present if new keys in the portal lose a restriction, or limits stay on keys.
+
+            - `ips_not_inherited`, `origins_not_inherited`: keys that the customer creates in the portal will lack
+              that restriction
+            - `portal_unblocked`: a suspended key no longer keeps them from creating another
+            - `keys_keep_limits`: changes to the plan won't reach some keys' own limits
           type: array
           items:
             type: string
@@ -16477,13 +16587,16 @@ components:
           description: |
             Also revoke the admin keys, people and workloads that they widened or resumed. A widened invitation is
             suspended instead, and so are the open invitations of those who are revoked. It can't be combined with
-            `force`.
+            `force`. It ends only those who still have the added access, so take that away first to keep one. Whatever
+            they created stays.
         endRules:
           type: [boolean, 'null']
           description: |
             Also list and remove the entries of `sso.roles` that they added or widened. That needs the authority to
             set the identity document. It signs all people out, so it happens with the last page, or with the first if
-            `customerKeys` is `keep`. A caller who is signed out gets no `nextCursor`.
+            `customerKeys` is `keep`. A caller who is signed out gets no `nextCursor`. Each rule has an ID for `keep`.
+            Offboarding doesn't undo changes of the provider, `sso.require` or `issuers`, or restore rules that were
+            only moved or deleted.
         keep:
           type: [array, 'null']
           maxItems: 1000
@@ -16553,11 +16666,21 @@ components:
         obstacle:
           type: string
           enum: [ends_caller, beyond_authority, last_administrator]
-          description: Why the caller can't take that action. `last_administrator` appears only with `endWidened`.
+          description: |
+            Why the caller can't take that action.
+
+            - `beyond_authority`: the caller lacks a scope of the key. A rule needs `*` and the right to grant lasting
+              access
+            - `ends_caller`: it is the caller's own key, or a rule that gives `*` while the caller came in by a rule
+            - `last_administrator`: the last administrator key would end, or the last one with `*` or without
+              restrictions. This appears only with `endWidened`
         why:
           type: string
           enum: [would_widen]
-          description: The sign-on rule stays, because its removal could give somebody more access.
+          description: |
+            The sign-on rule stays, because its removal could give somebody more access. For example, a rule that
+            makes contractors auditors may precede one that makes all engineers administrators. Or an invitation that
+            the rule outranks could start to apply, or an expired one could stop blocking its person.
     DescendantPage:
       type: object
       required: [items, nextCursor]
@@ -16777,6 +16900,7 @@ components:
               maxLength: 100
               description: |
                 An ID that is the same in every export of this subject and period, so that you can recognize repeats.
+                It is personal data, because it lets somebody confirm a guess at the owner.
             start:
               $ref: '#/components/schemas/Time'
               description: When the row's period starts.
@@ -16832,11 +16956,14 @@ components:
           type: [integer, 'null']
           format: int64
           description: |
-            The limit of the quota, or else of the main named quota on `cost`, if its window is the billing period.
+            The limit of the quota, or else of the main named quota on `cost`, if its window is the billing period. It
+            is never prorated, and leaves out other meters.
         allowed:
           type: integer
           format: int64
-          description: Allowed checks, including those in `adjustments`.
+          description: |
+            Allowed checks, including those in `adjustments`. It can exceed the requests that you bill, because it
+            includes refunded checks, and both checks of a request with two guards.
         cost:
           type: integer
           format: int64
@@ -16844,7 +16971,7 @@ components:
         credits:
           type: integer
           format: int64
-          description: Credits granted, less those undone.
+          description: Credits granted for `cost`, less those undone.
         refunded:
           type: integer
           format: int64
@@ -17119,7 +17246,10 @@ components:
               description: When the period starts.
             rounded:
               type: boolean
-              description: Present if a time was rounded down to a day in UTC, because retention has removed its details.
+              description: |
+                Present if a time was rounded down to a day in UTC, because retention has removed its details.
+                Adjacent periods still count each unit once. Don't add a rounded export to an exact one that you made
+                earlier, because they can overlap. Statements are never rounded.
             until:
               $ref: '#/components/schemas/Time'
               description: When the period ends. This moment is not included.
@@ -17426,7 +17556,9 @@ components:
           description: The ID of a webhook, also of a removed one. It loses its reasons, and all URLs and headers that it no longer uses.
         keys:
           type: [string, 'null']
-          description: What happens to the erased keys that still work.
+          description: |
+            What happens to the erased keys that still work. `revoke` takes up to 10,000 keys; if there are more,
+            revoke them by owner first.
           enum: [revoke, keep, null]
         reason:
           type: [string, 'null']
@@ -17622,7 +17754,11 @@ components:
       properties:
         details:
           type: [string, 'null']
-          description: How long details of checks are kept; null means permanently.
+          description: |
+            How long details of checks are kept; null means permanently. For a time whose details are removed, a key
+            that you read with `asOf` has exact settings, but its last use and quota can be from a day earlier. A
+            check that arrives after its day was removed counts in the key's total, but may be missing from that day's
+            usage.
           examples: [90d]
         reads:
           type: [string, 'null']
@@ -17651,7 +17787,9 @@ components:
               description: The records of reads that were removed. Null if none were.
         summary:
           type: [object, 'null']
-          description: The newest daily summary of all checks. Details are removed only after they are summarized.
+          description: |
+            The newest daily summary of all checks. Details are removed only after they are summarized. The server
+            writes it once a day, when it runs after 01:00 UTC.
           required: [time, seq]
           properties:
             time:
@@ -18047,7 +18185,22 @@ components:
             token_rejected, provider_unavailable, invalid_receipt, receipt_expired, check_not_recorded. For denials, the denial code.
         check:
           type: string
-          description: With `token_rejected`, the check that failed, such as `signature`, `audience` or `expired`.
+          description: |
+            With `token_rejected`, the check that failed. Each requires:
+
+            - `code`: an unused code with its PKCE verifier
+            - `size`, `format`: a signed, unencrypted JWT of at most 64 KiB, without `crit` or duplicate members
+            - `algorithm`: RS, PS or ES with 256, 384 or 512, or EdDSA (Ed25519, Ed448)
+            - `issuer`: exactly the configured issuer, in the token and in the redirect's `iss`. Google may omit
+              `https://` in tokens
+            - `key`, `signature`: a signature by one of the issuer's signing keys. RSA keys need 2048 bits. `jku`,
+              `jwk` and `x5u` are ignored
+            - `audience`: `sso.clientId`, or the workload's `audience`, in `aud`
+            - `times`, `expired`, `not_yet_valid`: `exp`, and for people `iat`. These and `nbf` have 60 seconds of
+              leeway on the system clock
+            - `authorized_party`, `nonce`: for people, no other client in `azp`, and the nonce of this sign-in
+            - `subject`: `sub`. A person without the claim that `subjectClaim` names gets the rule `claim_mismatch`
+            - `userinfo`: the same `sub` at the userinfo endpoint
         rule:
           type: string
           description: |
