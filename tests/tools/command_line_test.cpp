@@ -374,6 +374,24 @@ TEST_CASE("help names every command, and every flag of a command") {
     CHECK_FALSE(help_text(commands_table(), "conf"));
 }
 
+TEST_CASE("help lists the everyday flags of a command first") {
+    const auto everyday = [](std::string_view words) {
+        const std::string help = *help_text(commands_table(), words);
+        const std::size_t begin = help.find("\nFlags:\n");
+        return help.substr(begin, help.find("\nMore flags:\n") - begin);
+    };
+    CHECK(matches(everyday("keys create"), "\n  --name "));
+    CHECK_FALSE(matches(everyday("keys create"), "\n  --(like|as-of|overdraft|url)"));
+    CHECK(matches(everyday("serve"), "\n  --listen "));
+    CHECK_FALSE(matches(everyday("serve"), "\n  --(rebuild|witness)"));
+    // A command's first example overrules the list of rare flags.
+    const CommandRow& row = *find_command(commands_table(), "plans create");
+    CommandRow tuned = row;
+    tuned.example = "keyledger plans create a --overdraft 1%\n";
+    CHECK_FALSE(is_everyday_flag(row, overdraft_flag));
+    CHECK(is_everyday_flag(tuned, overdraft_flag));
+}
+
 TEST_CASE("help fits a terminal of 100 columns") {
     for (const CommandRow& row : commands_table()) {
         std::string text = *help_text(commands_table(), row.words);

@@ -131,6 +131,15 @@ TEST_CASE("short flags, global flags and those of other commands are not taken a
     }
 }
 
+TEST_CASE("-f is --file, as kubectl spells it, but stays a value behind another flag") {
+    for (const Words& words : {Words{"apply", "-f", "a=b"}, Words{"apply", "-f=a=b"},
+                               Words{"apply", "-fa=b"}, Words{"workspaces", "create", "-f", "a=b"}})
+        CHECK(parse(words).line.value("file") == "a=b");
+    CHECK(parse({"apply", "-f", "-", "--file", "b"}).line.flags.at("file") == Words{"-", "b"});
+    CHECK(parse({"apply", "--reason", "-f"}).line.value("reason") == "-f");
+    CHECK(parse({"apply", "--reason", "-f", "a"}).exit_code == ExitCode::usage);
+}
+
 TEST_CASE("a value may be empty, begin with a dash, or end with an equals sign") {
     for (const std::string value :
          {"", "-", "--", "-7d", "-owner", "--unheard-of=", "--dry-run was fine", "YQ==", "list"}) {

@@ -48,6 +48,15 @@ class Answers(StandInCase):
         self.assertRegex(
             table, r"(?m)^insufficient_scope +failed +17 +KeyScoped +2026-\S+ +less +lacks c:d$")
 
+    def test_explain_shows_a_terminal_only_the_cause_of_a_denial(self):
+        self.serve((200, {}, EXPLANATION))
+        status, shown = on_terminal(["explain", KEY], self.environment)
+        self.assertEqual(status, SUCCESS)
+        self.assertRegex(shown, r"RULE .*\ninsufficient_scope +failed +17 .*\s+Add `-o table`")
+        _, whole = on_terminal(["explain", KEY, "-o", "table"], self.environment)
+        self.assertRegex(whole, r"revoked +passed .*\n.* failed .*\nrate_limited +not_reached")
+        self.assertNotIn("Add `-o table`", whole)
+
     def test_an_import_counts_what_the_server_says_that_it_made(self):
         lines = json.dumps({"digest": "sha256:" + "0" * 64, "name": "a", "environment": "live"})
         for status, body in ((200, "<html>"), (201, {"items": []}), (204, "")):

@@ -37,7 +37,10 @@ class Spellings(unittest.TestCase):
             for command in self.commands_of(release):
                 with self.subTest(release=release.commit, command=command):
                     words = command.split()
-                    unlisted = self.flags_of(release, words) - self.flags_of(TODAY, words)
+                    today = self.flags_of(TODAY, words)
+                    # A flag may have gained a letter.
+                    today |= {("", name, has_value) for _, name, has_value in today}
+                    unlisted = self.flags_of(release, words) - today
                     for letter, name, has_value in unlisted:
                         self.assertTrue(has_value and not letter, name)
                         result = run_program(*words, name)

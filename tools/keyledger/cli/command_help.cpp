@@ -38,25 +38,49 @@ std::string flag_text(std::string_view name, std::string_view value, char letter
     return text;
 }
 
-std::string settings_help(SettingsUse use) {
+// These serve recovery, scripts, tuning or unusual setups, whichever command has them.
+constexpr std::string_view rare_flags =
+    "--like --like-ids-file --like-owner --as-of --not-before --trust --old-hash --time-zone "
+    "--anchor --billing-anchor --overdraft --quota-lease --units --resource-scopes --on-stale "
+    "--stale-for --derived-tokens --token-from --secret --derived --durable --include-instants "
+    "--encoding --hash-skips-prefix --units-per-dollar --exported-at --batch-size --end-widened "
+    "--end-rules --upstream-key --edges-gone --accept-gap --allow-removed --no-verify "
+    "--signing-key --credentials-command --if-match --force --no-wait --idempotency-key --curl "
+    "--url --ca --token-file --recover";
+
+bool names_flag(std::string_view text, std::string_view name) {
+    const std::string flag = "--" + std::string(name);
+    const std::string words = std::string(text) + " ";
+    return std::ranges::any_of(std::string_view(" =\n"),
+                               [&](char end) { return words.find(flag + end) != words.npos; });
+}
+
+struct FlagSections {
+    std::string everyday, more;
+};
+
+// A server has dozens of settings, so only those in the command's examples come first.
+void add_settings_help(const CommandRow& row, FlagSections& out) {
     Settings defaults;
-    std::string out;
     for (const SettingRow& setting : settings_table()) {
-        if (!has_flag(setting, use)) continue;
+        if (!has_flag(setting, *row.settings)) continue;
         const std::string value = plain_text(setting.field(defaults));
         std::string help(setting.help);
         if (!setting.value.empty() && !value.empty()) help += " [" + value + "]";
-        out += two_columns(flag_text(flag_of(setting), setting.value), help);
+        const std::string name = flag_of(setting);
+        const bool is_everyday = names_flag(row.example, name) && !names_flag(rare_flags, name);
+        (is_everyday ? out.everyday : out.more) +=
+            two_columns(flag_text(name, setting.value), help);
     }
-    out +=
-        "\n"
-        "Most settings can also be set in the environment (--log-level is KEYLEDGER_LOG_LEVEL) or "
-        "in\n"
-        "the --config file; `keyledger config table` lists all names. Flags override the "
-        "environment,\n"
-        "and the environment overrides the file.\n";
-    return out;
 }
+
+constexpr std::string_view settings_note =
+    "\n"
+    "Most settings can also be set in the environment (--log-level is KEYLEDGER_LOG_LEVEL) or "
+    "in\n"
+    "the --config file; `keyledger config table` lists all names. Flags override the "
+    "environment,\n"
+    "and the environment overrides the file.\n";
 
 std::string command_line_of(const CommandRow& row) {
     return two_columns(std::string(row.words), row.summary);
@@ -121,7 +145,7 @@ std::string command_help(const CommandRow& row) {
         out += "  " + std::string(rest.substr(0, end));
         rest.remove_prefix(end);
     }
-    if (row.settings || !flags.empty()) out += "\nFlags:\n";
+    FlagSections sections;
     for (const CommandFlag& flag : flags) {
         if (flag.help == unlisted_flag) continue;
         std::string help(flag.help);
@@ -132,13 +156,24 @@ std::string command_help(const CommandRow& row) {
             outputs.pop_back();
             help.replace(0, help.find(" or table"), joined(outputs, ", "));
         }
-        out += two_columns(flag_text(flag.name, flag.value, flag.letter), help);
+        (is_everyday_flag(row, flag) ? sections.everyday : sections.more) +=
+            two_columns(flag_text(flag.name, flag.value, flag.letter), help);
     }
-    if (row.settings) out += settings_help(*row.settings);
+    if (row.settings) add_settings_help(row, sections);
+    if (sections.everyday.empty()) sections.everyday.swap(sections.more);
+    if (!sections.everyday.empty()) out += "\nFlags:\n" + sections.everyday;
+    if (!sections.more.empty()) out += "\nMore flags:\n" + sections.more;
+    if (row.settings) out += settings_note;
     return out;
 }
 
 }  // namespace
+
+bool is_everyday_flag(const CommandRow& row, const CommandFlag& flag) {
+    // The first example is the command's usual use, so it overrules the list.
+    const std::string_view usual = row.example.substr(0, row.example.find('\n'));
+    return flag.is_needed || names_flag(usual, flag.name) || !names_flag(rare_flags, flag.name);
+}
 
 std::optional<std::string> help_text(CommandTable table, std::string_view words) {
     if (words.empty()) return std::string(program_overview);

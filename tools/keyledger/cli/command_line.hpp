@@ -35,7 +35,7 @@ struct CommandFlag {
     std::string_view value;  // what help calls the value; empty for a switch
     std::string_view help;
     bool is_needed = false;
-    char letter = 0;  // -o; 0: it has none
+    char letter = name == "file" ? 'f' : '\0';  // as in -o; 0: it has none
     Repeated repeated = usual_repeat(value);
     std::string_view unless{};  // the flag that can take the place of a needed one
 };
@@ -133,6 +133,9 @@ struct ParsedCommandLine {
 // of a flag that is unknown.
 ParsedCommandLine parse_command_line(CommandTable table, const std::vector<std::string>& arguments,
                                      std::string_view default_workspace = {});
+
+// Whether help lists this flag of the command before the others.
+bool is_everyday_flag(const CommandRow& row, const CommandFlag& flag);
 
 // The help of a command or a noun, or without words the overview; nothing for unknown words.
 std::optional<std::string> help_text(CommandTable table, std::string_view words);

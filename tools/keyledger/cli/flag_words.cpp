@@ -36,6 +36,8 @@ std::string without_flag_value(const std::string& word) {
 // The flags of other commands count too: `--reason --dry-run` must not run a command that has no
 // dry run. Other words with a dash, such as `-7d` or `-owner`, are values.
 bool is_known_flag(CommandTable table, const FlagForms& own, const std::string& word) {
+    // Releases took this for a value. If it is meant as the flag, its file is a stray argument.
+    if (word == "-f") return false;
     const std::string name = without_flag_value(word);
     if (own.contains(name) || name == "--help" || name == "-h" || name == "--version") return true;
     return std::ranges::any_of(table, [&](const CommandRow& row) {
@@ -85,6 +87,10 @@ Result<PairedWords, std::string> pair_flags_with_values(CommandTable table,
                 // A server that has been started like this must still start after an upgrade.
                 paired.warnings.push_back(word + " turns the setting on; write true or false");
             }
+        } else if (word != name && !name.starts_with("--")) {
+            // kubectl accepts -f=FILE, of which CLI11 would keep the equals sign.
+            paired.words.back() = name;
+            paired.words.push_back(word.substr(name.size() + 1));
         } else if (word == name && flag->second == FlagForm::with_value && next != words.end()) {
             const std::string& value = *next++;
             if (is_known_flag(table, forms, value)) return missing_value_problem(name, value);

@@ -73,8 +73,11 @@ std::string command_entry(const CommandRow& row) {
     if (!row.argument.empty()) out += " " + escaped(row.argument);
     out += "\n" + escaped(row.summary) + ".\n";
     if (!row.about.empty()) out += ".PP\n" + lines_of(row.about);
+    std::string more;
     for (const CommandFlag& flag : row.flags)
-        if (flag.help != unlisted_flag) out += flag_entry(flag);
+        if (flag.help != unlisted_flag)
+            (is_everyday_flag(row, flag) ? out : more) += flag_entry(flag);
+    out += more;
     if (row.settings) out += ".PP\nIts other flags are settings; see \\fBSETTINGS\\fR.\n";
     return out + ".PP\n.EX\n" + lines_of(row.example) + ".EE\n";
 }

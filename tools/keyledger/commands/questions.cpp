@@ -135,7 +135,10 @@ std::string explanation_summary(const JsonValue& value, ExplanationLead lead) {
     return meters + "\nOther checks are " + result + ", as the table shows.";
 }
 
-std::string explanation_text(const JsonValue& value, ExplanationLead lead) {
+// A person wants the cause of a denial. With --output, the table has every rule, as scripts expect.
+enum class ShownRules : std::uint8_t { all, cause };
+
+std::string explanation_text(const JsonValue& value, ExplanationLead lead, ShownRules shown) {
     constexpr Column columns[] = {{"RULE", "rule"},
                                   {"RESULT", "result"},
                                   {"SEQ", "event.seq"},
@@ -150,14 +153,17 @@ std::string explanation_text(const JsonValue& value, ExplanationLead lead) {
                                   optional_column("QUOTA", "quota"),
                                   {"DETAIL", "detail", rule_detail_text}};
     Table table{titles_of(columns), {}};
-    const JsonValue* const rules = value.find("rules");
-    if (rules) {
-        for (const JsonValue& rule : rules->items) table.rows.push_back(row_of(rule, columns));
-    }
+    const auto& rules = items_at(value, "rules");
+    const auto has_failed = [](const JsonValue& rule) {
+        return cell_text(rule.find("result")) == "failed";
+    };
+    const bool is_short = shown == ShownRules::cause && std::ranges::any_of(rules, has_failed);
+    for (const JsonValue& rule : rules)
+        if (!is_short || has_failed(rule)) table.rows.push_back(row_of(rule, columns));
     drop_unused_columns(table, columns);
     return cell_text(value.find("keyId")) + " at " + cell_text(value.find("at")) + ": " +
            explanation_summary(value, lead) + recent_denials_text(value) + "\n\n" +
-           table_text(table, 0);
+           table_text(table, 0) + (is_short ? "\nAdd `-o table` to see every rule.\n" : "");
 }
 
 // "Nobody" is true of a scope that was mistyped too. Says nothing where the caller may not look.
@@ -267,8 +273,10 @@ ExitCode explain_key(Api& api) {
         "/v1/keys/" + url_encoded(api.line().arguments.front()) + "/explanation";
     const ExplanationLead lead =
         api.line().has("meter") ? ExplanationLead::result : ExplanationLead::spent_meters;
-    return api.show(api.call("GET", path + query_text(parameters)), {"keyId", "code", "rules"},
-                    [lead](const JsonValue& value) { return explanation_text(value, lead); });
+    const ShownRules shown = api.line().has("output") ? ShownRules::all : ShownRules::cause;
+    return api.show(
+        api.call("GET", path + query_text(parameters)), {"keyId", "code", "rules"},
+        [lead, shown](const JsonValue& value) { return explanation_text(value, lead, shown); });
 }
 
 }}  // namespace keyledger::tools

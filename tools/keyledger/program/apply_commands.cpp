@@ -32,7 +32,7 @@ constexpr CommandRow rows[] = {
          "once. Tags such as !include are refused. Quote texts like 2026 or true. A plan's\n"
          "timeZone must be known on this machine too.\n",
      .example = "keyledger apply --export > keyledger.yaml\n"
-                "keyledger apply --file keyledger.yaml --dry-run\n"
+                "keyledger apply -f keyledger.yaml --dry-run\n"
                 "keyledger apply --file config --prune --secrets-to secrets --yes\n",
      .flags = flags,
      .client = ClientUse::reaches},

@@ -244,7 +244,8 @@ constexpr CommandRow rows[] = {
      .summary = "Explain why a key is allowed or denied",
      .about =
          "Evaluates a check, now or at another time, and shows the result of each rule with the\n"
-         "event behind it. Does not count as a check.\n",
+         "event behind it. Does not count as a check. On a terminal, a denial shows only the rule\n"
+         "that failed; -o table shows them all.\n",
      .example = "keyledger explain key_01J00000000000000000000000 --scopes leads:read\n"
                 "keyledger explain key_01J00000000000000000000000 --at -2h --ip 192.0.2.7\n",
      .flags = explain_flags,

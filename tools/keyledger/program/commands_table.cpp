@@ -135,6 +135,8 @@ constexpr CommandRow local_rows[] = {
                 "keyledger serve --data /var/lib/keyledger\n"
                 "keyledger serve --data /var/lib/keyledger --listen 127.0.0.1:8470 --listen "
                 "unix:/run/kl.sock\n"
+                "keyledger serve --data data --listen 0.0.0.0:8470 --tls-cert tls.pem --tls-key "
+                "tls.key\n"
                 "keyledger serve --config /etc/keyledger.toml\n",
      .settings = SettingsUse::serve},
     {.run = with_settings<init_ledger>,

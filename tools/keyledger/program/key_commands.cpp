@@ -63,11 +63,16 @@ constexpr CommandFlag new_key_flags[] = {
     {"like", "KEY",
      "Copy the settings of this key, even if it is revoked; other flags override them"},
     only_once({"like-ids-file", "FILE",
-               "File with one key ID per line; create a new key for each; - reads standard input"}),
+               "Create a new key for each key ID in this file, one per line; - reads standard "
+               "input. Prints each key as soon as it exists, with the old ID in `like`, and "
+               "reports wrong IDs without stopping"}),
     only_once(
         {"like-owner", "TEXT",
-         "Create a new key for each key that this owner had at --as-of and that is revoked now"}),
-    {"as-of", "SEQ|TIME", "Use the settings that the keys had at this time"},
+         "Create a new key for each key that this owner had at --as-of and that is revoked now, "
+         "printed as with --like-ids-file. A suspended key's copy is suspended too. A key that had "
+         "already expired or has been replaced gets none, so you can repeat it"}),
+    {"as-of", "SEQ|TIME",
+     "Use the settings that the keys had at this time, such as just before a mistaken revocation"},
     name_flag,
     {"environment", "NAME", "Environment, such as live"},
     {"scopes", "LIST", "Scopes, comma-separated, such as leads:read,leads:write"},
@@ -213,15 +218,7 @@ constexpr CommandRow rows[] = {
      .words = "keys create",
      .summary = "Create a key and show its token, once",
      .about =
-         "With --quiet it prints only the token, ready to be piped into a file or secret store.\n\n"
-         "--like-ids-file and --like-owner print one line for each new key as soon as it exists, "
-         "with\n"
-         "the ID of the old key in `like`. Wrong IDs are reported, and the other keys are still "
-         "created.\n"
-         "If keys were revoked by mistake, set --as-of to the moment just before that. With\n"
-         "--like-owner, the new key of a suspended key is suspended too, and a key that had "
-         "already\n"
-         "expired gets none. Nor does a key that has been replaced, so you can repeat it.\n",
+         "With --quiet it prints only the token, ready to be piped into a file or secret store.\n",
      .example =
          "keyledger keys create --workspace acme --name first --environment live --scopes "
          "leads:read\n"

@@ -63,6 +63,7 @@ constexpr CommandRow rows[] = {
          "A rate can add per=key and except=METER+METER, and a quota overage, overdraft, timeZone\n"
          "and anchor: --named-limit daily:kind=quota,meter=emails,limit=100,window=day\n",
      .example =
+         "keyledger plans create team --workspace acme --quota 50000/month --overage unlimited\n"
          "keyledger plans create pro --workspace acme --rate-limit 300/1m --quota 10000/month "
          "--overdraft 1%\n",
      .flags = create_flags,

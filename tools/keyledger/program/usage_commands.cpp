@@ -58,8 +58,10 @@ constexpr std::string_view export_outputs[] = {"csv", "cloudevents"};
 constexpr CommandRow rows[] = {
     {.run = via_api<export_usage_rows>,
      .words = "usage export",
-     .summary = "Export usage for invoices, by key, owner or account",
-     .about = "Needs --month or --since. Days are in UTC, and the cost is after refunds.\n"
+     .summary = "Export usage by key, owner or account",
+     .about = "For spreadsheets and analysis. To bill customers, use `keyledger statements list`,\n"
+              "which follows their billing periods, plans and credits.\n"
+              "Needs --month or --since. Days are in UTC, and the cost is after refunds.\n"
               "Prints nothing unless the whole export has arrived. Warns if the period is not\n"
               "over, had to be rounded, or may lack checks because of a UsageGap.\n",
      .example = "keyledger usage export --workspace acme --month 2026-11 --by owner -o csv\n",
