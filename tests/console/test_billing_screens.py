@@ -40,8 +40,8 @@ class Billing(PortalJobCase):
         expect(cells).to_have_text(["Direct charges", "95", "60", "30", "5"])
         self.assert_presentable(page, "statement-split", clicking("–"))
         for locale, device, said in (
-            ("en", {}, "100 from the plan · 30 from credits · 5 over the quota"),
-            ("es", PHONE, "100 del plan · 30 de créditos · 5 por encima de la cuota"),
+            ("en", {}, "100 from the plan · 30 from credits · 5 overage"),
+            ("es", PHONE, "100 del plan · 30 de créditos · 5 de exceso"),
         ):
             portal = self.open(context=self.context(**device), owner="ada", locale=locale)
             expect(portal.get_by_text(said)).to_be_visible()

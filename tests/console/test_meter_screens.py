@@ -28,6 +28,9 @@ class Meters(PortalJobCase):
         self.send("POST", "/customers/ada:credit", units=20, meter="emails")
         self.send("POST", "/customers/ada:charge", meters={"emails": 150, "search": 7})
         page = self.open(owner="ada")
+        headings = ["Plan: mail", "Requests", "emails", "search", "Your keys"]
+        expect(page.get_by_role("heading", level=2)).to_have_text(headings)
+        expect(page.locator(".allowance", has_text="Plan: mail")).to_have_count(0)
         emails = page.get_by_role("group", name="emails")
         for said in ("150 of 100 used", "Overage: 30 (at most 500)", "20 from credits", "Resets"):
             expect(emails).to_contain_text(said)

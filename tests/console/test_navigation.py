@@ -8,6 +8,7 @@ import threading
 from unittest import mock
 
 from browser_case import expect, navigate, navigation_link, watch_console
+from harness.program import ROOT
 from job_case import JobCase, settle
 
 SETTINGS = ["Workspaces", "Plans", "Portal", "Webhooks", "Team", "Data", "Cluster"]
@@ -74,6 +75,20 @@ class Navigation(JobCase):
         page.goto(f"{self.url}#/cluster")
         expect(page.get_by_text("You are not allowed to do this.")).to_be_visible()
         self.assert_quiet("429")
+
+    def test_the_account_menu_leads_to_pages_that_the_manual_has(self):
+        job = self.job()
+        job.click(job.page.get_by_role("button", name="Account:"))
+        job.click("link", "Manual")
+        expect(job.page.get_by_text("tools/site --serve")).to_be_visible()
+        pages = job.page.get_by_role("main").get_by_role("link").all()
+        self.assertTrue(pages)
+        for link in pages:
+            page = link.get_attribute("href").removeprefix("http://127.0.0.1:8471/")
+            source = ROOT / page.replace("index.html", "README.md").replace(".html", ".md")
+            self.assertTrue(source.read_text().startswith("# "), page)
+        self.assert_presentable(job.page, "manual")
+        job.done(clicks=2)
 
     def test_the_changes_of_a_range_of_days_are_exported(self):
         job = self.job()

@@ -49,6 +49,10 @@ export default run({
   'a key is rotated; only the leases of edges are renewed': () => {
     isEqual(usesOf(/renew|renov|renuev/i, /^edgesRenewalsFail$/), []);
   },
+  'overage has one name, which a debt and an overdraft’s excess don’t share': () => {
+    isEqual(usesOf(/(over|beyond) the quota|(encima de|sobre) la cuota/i), []);
+    isEqual(usesOf(/exceso|overage/i).filter(([name]) => /debt|excess/i.test(name)), []);
+  },
   'what can’t be undone is permanent': () => {
     isEqual(usesOf(/for good|for ever\b|para siempre/i), []);
   },

@@ -124,6 +124,8 @@ function List({ session, keys, start, heading }: ListProperties): ReactElement {
       <p className="muted">{text.labels.intro}</p>
       {isReadOnly && <p className="muted">{text.list.readOnly}</p>}
       <Meters {...{ session, start }} keys={standing.length} />
+      {/* Without usage between them, the page's title is the heading of the keys. */}
+      {!!session.metersTotal && !isEmpty && <h2 className="keys">{text.list.heading}</h2>}
       <Trouble problem={problem} again={keys.again} />
       {mayRenew && <Old keys={standing} />}
       {isEmpty && (

@@ -114,7 +114,8 @@ interface Properties {
   children?: ReactNode;
 }
 
-export function MeterCard({ of, words, namesKeys, customer, children }: Properties): ReactElement {
+export function MeterCard(properties: Properties): ReactElement | null {
+  const { of, words, namesKeys, customer, children } = properties;
   const { plan, quota, rateLimit, suspended, keys, keyNames } = of;
   const { status, nextPlan, nextPlanAt, expiresAt, keyRateLimit, paid } = customer ?? {};
   const split = splitOf(paid, words);
@@ -125,6 +126,10 @@ export function MeterCard({ of, words, namesKeys, customer, children }: Properti
   ];
   const hasExpired = status === 'expired';
   const cap = customer?.caps?.find(({ meter }) => meter === 'cost');
+  const showsKeys = namesKeys && keys > 0;
+  const contents = [...limits, split, suspended, expiresAt, nextPlanAt, showsKeys, children];
+  // A plan whose limits are all named has nothing for this card, so it heads the meters' cards.
+  if (!contents.some(Boolean)) return plan ? <h2>{words.plan(plan)}</h2> : null;
   return (
     <div className="allowance">
       <div className="row">
@@ -144,7 +149,7 @@ export function MeterCard({ of, words, namesKeys, customer, children }: Properti
         <p>{fill(words.nextPlan, { plan: nextPlan, time: <Deadline at={nextPlanAt} /> })}</p>
       )}
       {!suspended && !hasExpired && quota && denialLine(quota, words, cap)}
-      {namesKeys && keys > 0 && (
+      {showsKeys && (
         <p className="muted small">
           {words.usedBy} {keyNames.join(', ')}
           {keys > keyNames.length && ` +${number(keys - keyNames.length)}`}

@@ -21,6 +21,7 @@ import { Webhooks } from '../webhooks/webhooks';
 import { Workspaces } from '../workspace/workspaces';
 import { Keys } from './keys';
 import type { LaterScreens } from './loading';
+import { Manual } from './manual';
 
 export const components: LaterScreens = {
   keys: Keys,
@@ -42,4 +43,5 @@ export const components: LaterScreens = {
   data: Data,
   connect: inWorkspace(Connect),
   cli: Cli,
+  manual: Manual,
 };

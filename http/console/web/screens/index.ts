@@ -41,6 +41,7 @@ export const screens: ScreenEntry[] = [
   { name: 'overview', scopes: readsKeys },
   { name: 'connect', scopes: readsKeys },
   { name: 'cli', scopes: [] },
+  { name: 'manual', scopes: [] },
 ];
 
 type SectionName = keyof typeof text.sections;

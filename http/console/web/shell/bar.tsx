@@ -35,9 +35,13 @@ export function Bar(): ReactElement {
             time: who && clock(who.expiresAt),
           })}
         </p>
-        <a href={address('cli')} onClick={() => document.getElementById('me')?.hidePopover()}>
-          {text.screens.cli}
-        </a>
+        {(['manual', 'cli'] as const).map((one) => (
+          <p key={one}>
+            <a href={address(one)} onClick={() => document.getElementById('me')?.hidePopover()}>
+              {text.screens[one]}
+            </a>
+          </p>
+        ))}
         <Languages />
         <button type="button" onClick={() => void signOut()}>
           {text.barSignOut}

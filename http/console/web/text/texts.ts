@@ -61,12 +61,32 @@ export const text = {
     data: t('Data', 'Datos'),
     cluster: t('Cluster', 'Clúster'),
     cli: t('Command-line sign-in', 'Acceso desde el terminal'),
+    manual: t('Manual', 'Manual'),
   },
   barMain: t('Main', 'Principal'),
   barSignedIn: t('Signed in with {key} until {time}', 'Sesión iniciada con {key} hasta las {time}'),
   barSignOut: t('Sign out', 'Cerrar sesión'),
   barLanguage: t('Language', 'Idioma'),
   barAccount: t('Account', 'Cuenta'),
+  manualSite: t('As a site, with search', 'Como sitio web, con búsqueda'),
+  manualServe: t(
+    'The manual has no public address. To serve it on your own computer, run this in keyledger’s ' +
+      'repository:',
+    'El manual está en inglés y no tiene dirección pública. Para servirlo en su equipo, ejecute ' +
+      'esto en el repositorio de keyledger:',
+  ),
+  manualLinks: t('While it runs, these links work:', 'Mientras se ejecuta, puede abrir:'),
+  manualPages: {
+    index: t('Contents', 'Índice'),
+    'administer/console': t('Use the web console', 'Uso de la consola'),
+    'build/plans': t('Plans', 'Planes'),
+    'reference/glossary': t('Glossary', 'Glosario'),
+  },
+  manualFiles: t('As files', 'Como archivos'),
+  manualInstalled: t(
+    'The Debian package installs it at {path}. The tar has the same folder under {folder}.',
+    'El paquete de Debian lo instala en {path}. El tar tiene la misma carpeta en {folder}.',
+  ),
   formReason: t('Reason', 'Motivo'),
   formReasonHelp: t('Kept in the history.', 'Queda en el historial.'),
   signInTo: (host: string) => t(`to ${host}`, `en ${host}`),
@@ -787,8 +807,8 @@ export const text = {
     'Escriba un número entero o un porcentaje, como 1%.',
   ),
   overdraftMeaning: t(
-    'Lets nodes answer without the leader. It doesn’t raise the quota.',
-    'Permite a los nodos responder sin el líder. No aumenta la cuota.',
+    'Makes checks faster. It doesn’t raise the quota.',
+    'Acelera las consultas. No aumenta la cuota.',
   ),
   quotaSpent: t(
     'Quota used up: checks that cost units are denied.',
@@ -2462,8 +2482,8 @@ export const text = {
     t(`Cost: ${count(n, 'unit', 'units')}.`, `Coste: ${count(n, 'unidad', 'unidades')}.`),
   usageExcess: (n: number) =>
     t(
-      `Allowed beyond the quota: ${count(n, 'unit', 'units')}.`,
-      `Exceso sobre la cuota: ${count(n, 'unidad', 'unidades')}.`,
+      `Excess from overdrafts: ${count(n, 'unit', 'units')}.`,
+      `Permitido por descubiertos: ${count(n, 'unidad', 'unidades')}.`,
     ),
   customerChartPartial: (n: number, all: number) =>
     t(
