@@ -3,6 +3,9 @@
 
 Owners are Stripe's customer IDs. The environment has KEYLEDGER_URL, KEYLEDGER_TOKEN (with the scope
 keys:read) and STRIPE_API_KEY. It exits with 1 while a statement is unsent, and says why.
+
+If an option names an unknown plan, environment or meter, no new statement is billed, so that a
+typing error can't bill free units. A name that has worked once stays valid.
 """
 
 import argparse
@@ -608,7 +611,11 @@ def read_prices(parser: argparse.ArgumentParser, options: argparse.Namespace) ->
 
 
 def parse_options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(
+        description=__doc__,
+        epilog="Each meter needs an event name of its own. --meter and --overage also take `cost`.",
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
     add = parser.add_argument
     add("--workspace", required=True)
     add("--state", required=True, metavar="FILE", help="remembers what was sent; back it up")
@@ -620,20 +627,33 @@ def parse_options() -> argparse.Namespace:
         ("--skip-meter", "METER", "don't bill this meter"),
     ):
         add(flag, action="append", default=[], metavar=value, help=meaning)
-    add("--free", action="append", default=[], metavar="ENVIRONMENT", help="don't bill this one")
+    add(
+        "--free",
+        action="append",
+        default=[],
+        metavar="ENVIRONMENT",
+        help="don't bill this one; repeatable. It holds back the units of meters, which have no "
+        "environment, so prefer to make the environment itself free",
+    )
     add(
         "--skip-plan",
         action="append",
         default=[],
         metavar="PLAN",
-        help=f"don't bill units used on this plan; {NO_PLAN} stands for no plan",
+        help=f"don't bill units used on this plan; {NO_PLAN} stands for no plan; repeatable. "
+        f"It holds back a statement with the plan {FURTHER_PLANS}",
     )
-    add("--skip-expired", action="store_true", help="don't bill customers who have expired")
+    add(
+        "--skip-expired",
+        action="store_true",
+        help="skip each period at whose end the customer is expired. For trials, use --skip-plan, "
+        "because this still bills a period that ends during the trial, or by a closing",
+    )
     add(
         "--hold-mixed",
         action="store_true",
         help="hold statements that bill a plan other than their last, or take back more than they "
-        "bill",
+        "bill; only units that your options bill count. Leaving it out later releases nothing",
     )
     add(
         "--bill-held",
@@ -644,7 +664,14 @@ def parse_options() -> argparse.Namespace:
         metavar="ID",
         help="bill this held statement; without an ID, all that --hold-mixed doesn't keep",
     )
-    add("--sent", action="append", default=[], metavar="ID", help="this statement has been billed")
+    add(
+        "--sent",
+        action="append",
+        default=[],
+        metavar="ID",
+        help="this statement has been billed, so its refunds aren't taken off later ones; "
+        "repeatable",
+    )
     add("--resend", metavar="ID", help="Stripe has not received this statement")
     add("--stripe", default="https://api.stripe.com", metavar="URL")
     options = parser.parse_args()

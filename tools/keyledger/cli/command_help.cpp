@@ -192,7 +192,7 @@ std::string all_commands_help(CommandTable table) {
     std::ranges::sort(lines);
     std::string out = "Commands:\n";
     for (const std::string& line : lines) out += line;
-    out += "\nExit codes:";
+    out += "\nSpellings from earlier releases still work.\n\nExit codes:";
     for (const auto& [code, what] : exit_code_meanings) {
         out += code == 0 ? " " : code == 6 ? ",\n" : ", ";
         out += std::to_string(code) + " " + std::string(what);

@@ -34,7 +34,9 @@ constexpr CommandFlag answer_flags[] = {
      .value = "FORMAT",
      .help = "json, ndjson or table [table on a terminal; otherwise json, or ndjson for lists]",
      .letter = 'o'},
-    {"curl", "", "Print the equivalent curl command without running it"},
+    {"curl", "",
+     "Print the equivalent curl command without running it, with $KEYLEDGER_TOKEN in place of your "
+     "token"},
 };
 constexpr CommandFlag list_flags[] = {
     {"limit", "NUMBER", "Maximum number of results [all]"},

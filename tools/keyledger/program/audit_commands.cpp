@@ -29,7 +29,7 @@ constexpr CommandFlag export_flags[] = {
      "New file to write [standard output]; for tiles, a new directory or s3://BUCKET/PREFIX"},
     {"archive", "DIR", "For tiles: earlier export to extend; otherwise: export to read from"},
     {"allow-removed", "", "For tiles: export events that retention removed as their hashes"},
-    {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
+    {"signing-key", "FILE", "Signing key, if not DIR/log.key; exit code 3 if FILE is missing"},
     credentials_command_flag,
     {"confirm", "", "After an upload, tell the server that these events are archived"},
     {"label", "TEXT", "For --confirm: where the archive is [the value of --to]"},
@@ -58,7 +58,8 @@ constexpr CommandFlag verify_flags[] = {
     {"until", "TIME",
      "For a proof: it must have all checks before this time; a date includes the whole day"},
     {"derived", "", "Also verify indexes and snapshots against the events"},
-    {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
+    {"signing-key", "FILE",
+     "Signing key, if not DIR/log.key; not needed with --key. Exit code 3 if FILE is missing"},
     credentials_command_flag,
 };
 
@@ -109,7 +110,9 @@ constexpr CommandFlag report_flags[] = {
     {"witness", "VKEY",
      "For integrity: verifier key of a witness whose cosignature to check; repeatable"},
     // `audit verify-reports` takes all but these last six.
-    {"as-of", "SEQ|TIME", "As of this event or time, instead of now"},
+    {"as-of", "SEQ|TIME",
+     "As of this event or time, instead of now; exit code 3 if that is after the newest event of "
+     "--export"},
     {"address", "IP|CIDR", "For requests: only those from this address or range"},
     only_once(
         {"checkpoint", "FILE", "For integrity: an earlier checkpoint that the ledger must extend"}),
@@ -157,6 +160,8 @@ constexpr CommandRow rows[] = {
          "doesn't change it. You need this once a retention rule has removed old details from the\n"
          "ledger. With the other formats and without --data, it prints the events of that "
          "export.\n\n"
+         "Printing an export stops with exit code 6 before an event that doesn't match its\n"
+         "checkpoint. To verify who signed that checkpoint, use `audit verify --key`.\n\n"
          "With --to s3://BUCKET/PREFIX, it uploads the tiles that the bucket lacks, and then the\n"
          "checkpoint. It reads AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN,\n"
          "AWS_REGION and AWS_ENDPOINT_URL. --archive can name a bucket too.\n",
@@ -228,6 +233,9 @@ constexpr CommandRow rows[] = {
          "is 4 with --once. If a retention rule has removed events that were not verified yet, "
          "use\n"
          "--archive.\n\n"
+         "Each line of output has the signed `size` and `root`, and `events_verified`. The\n"
+         "newest events can wait a minute or longer, because the watch's own reads are events\n"
+         "too.\n\n"
          "A server can hide new events by repeating an old checkpoint. --max-age detects this, if\n"
          "you know that the ledger grows more often: each check of a key adds an event.\n\n"
          "Run it where the server's operator can't change the files. If the server does not "
@@ -257,10 +265,14 @@ constexpr CommandRow rows[] = {
          "extended\n"
          "  access         which keys could use which scopes between --since and --until; if the\n"
          "                 access continues, `to` is the end of the report's period\n"
-         "  requests       admin requests and sign-ins: caller, address, route and outcome\n"
-         "  all            all of the above, as files (--to)\n"
+         "  requests       admin requests and sign-ins: caller, address, route and outcome; its\n"
+         "                 title and `remark` name the periods that it may lack, and after a\n"
+         "                 flood or an erasure, some requests have no address\n"
+         "  all            all of the above, as files (--to); if your key is bound to a\n"
+         "                 workspace, it leaves out `requests`, and warns\n"
          "  statements     final statements, to compare with invoices: a row for `cost`, and\n"
-         "                 one for each other meter\n"
+         "                 one for each other meter; --since and --until select the periods\n"
+         "                 that overlap them, and never cut one\n"
          "  unknown        periods for which the ledger may lack something, as after a restore;\n"
          "                 the title of every other report names those that affect it\n"
          "  key KEY        the full history of one key, each event verified against its proof;\n"
@@ -272,7 +284,11 @@ constexpr CommandRow rows[] = {
          "ends with an error, and without the final count. Relative times such as -90d count from\n"
          "--as-of. Your key needs the scopes keys:read and events:read, and workspaces:read "
          "unless\n"
-         "you give --workspace. Exit code 6 if a proof or signature is invalid.\n",
+         "you give --workspace. Exit code 6 if a proof or signature is invalid.\n\n"
+         "In the report `key`, checks of a replaced token are marked `older token`, or\n"
+         "`partly older` if only some of a record's checks came after the rotation.\n\n"
+         "The command warns of a --scope that no key has had by name and no workspace lists,\n"
+         "after searching at most ten pages of keys.\n",
      .example =
          "keyledger audit report inventory --as-of 2026-01-01T00:00:00Z -o csv > inventory.csv\n"
          "keyledger audit report revocations --workspace acme --since -30d\n"

@@ -16,10 +16,14 @@ constexpr CommandFlag backup_flags[] = {
         {"encrypt-to", "RECIPIENT", "For a bucket: public key from age-keygen; may be repeated"}),
     {"unencrypted", "", "For a bucket: store plain text"},
     {"every", "DURATION", "For a bucket: keep running, and back up this often, such as 5m"},
-    {"keep", "DURATION", "For a bucket: delete backups that are older, such as 30d [keep all]"},
+    {"keep", "DURATION",
+     "For a bucket: delete backups that are older, such as 30d, and the erased data in them; warns "
+     "if it deletes the last verified one [keep all]"},
     credentials_command_flag,
     {"no-verify", "", "Skip the verification, which takes the node time and memory"},
-    {"data", "DIR", "Back up this data directory of a stopped server, instead of asking a server"},
+    {"data", "DIR",
+     "Back up this data directory of a stopped server, instead of asking a server; if its disk is "
+     "read-only, the target needs room for two copies of the ledger"},
     {"with-log-key", "", "With --data: include the signing key. Protect the backup accordingly"},
     {"signing-key", "FILE", "With --data: signing key, if not DIR/log.key"},
     {"curl", "",
@@ -40,8 +44,12 @@ constexpr CommandFlag restore_flags[] = {
     {"from", "DIR", "Backup directory, s3://BUCKET/PREFIX, tar archive, or - for standard input",
      true},
     {"data", "DIR", "New data directory", true},
-    {"log-key", "FILE", "Signing key for checkpoints; copied to DIR/log.key"},
-    {"until", "SEQ|TIME", "Restore only up to this event or time"},
+    {"log-key", "FILE",
+     "Signing key for checkpoints; copied to DIR/log.key. Refused for a separate ledger, except "
+     "with --trial"},
+    {"until", "SEQ|TIME",
+     "Restore only up to this event or time; in a bucket, from the first backup that contains it, "
+     "or else the newest"},
     only_once({"erasures", "FILE",
                "Erase personal data again that was erased after the backup: `erasures list "
                "--for-restore`"}),
@@ -89,7 +97,9 @@ constexpr CommandRow rows[] = {
          "`sha256sum -c manifest` in DIR.\n\n"
          "A bucket gets only the files that it lacks. Set AWS_ACCESS_KEY_ID, AWS_REGION and\n"
          "AWS_SECRET_ACCESS_KEY, and AWS_ENDPOINT_URL for other stores than Amazon's. New files\n"
-         "wait in TMPDIR. Exit code 5 if the prefix has another ledger or other recipients.\n",
+         "wait in TMPDIR. Exit code 5 if the prefix has another ledger or other recipients.\n"
+         "AWS_ENDPOINT_URL_S3 overrides AWS_ENDPOINT_URL, and AWS_REGION overrides\n"
+         "AWS_DEFAULT_REGION.\n",
      .example =
          "keyledger backups create --url https://keys.example.com --to 2026-12-01\n"
          "keyledger backups create --to s3://acme/keys --encrypt-to age1... --every 5m --keep 30d\n"
@@ -118,7 +128,9 @@ constexpr CommandRow rows[] = {
          "--origin avoids this: it makes a separate ledger with its own name and key, and records\n"
          "that in the ledger. If --until cuts off events that the backup's checkpoint covers, the\n"
          "result is always a separate ledger; without --origin its name is generated.\n\n"
-         "The first start adds an event that names the backup and the period that may be lost.\n",
+         "The first start adds an event that names the backup and the period that may be lost.\n\n"
+         "If a backup in a bucket can't be restored, the command fails, and names the newest\n"
+         "one without a known flaw.\n",
      .example =
          "keyledger restore --from 2026-12-01 --data /var/lib/keyledger --log-key log.key\n"
          "keyledger restore --from s3://acme/keys --identity age.key --data new --log-key log.key\n"

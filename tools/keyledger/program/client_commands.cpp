@@ -31,12 +31,14 @@ constexpr CommandFlag field_flags[] = {
     {"max-key-lifetime", "DURATION", "Longest validity of new and changed keys, such as 90d"},
     {"suspend-unused-after", "DURATION", "Suspend keys that are unused for this long, such as 90d"},
     {"on-stale", "deny|serve", "Whether a node that is cut off denies checks or answers them"},
-    {"stale-for", "DURATION", "With --on-stale serve: for how long at most, such as 15m"},
+    {"stale-for", "DURATION",
+     "With --on-stale serve: for how long at most, such as 15m; '' removes the limit"},
     {"require-customer", "true|false", "Refuse new keys whose owner is not a customer"},
     {"derived-tokens", "DURATION", "Allow derived tokens that last up to this long, such as 1h"},
     repeatable({"token-from", "PLACE",
                 "Where else gateways find tokens: header:NAME[:SCHEME] or query:NAME; repeatable"}),
-    {"free", "LIST", "All environments whose checks cost nothing, comma-separated"},
+    {"free", "LIST",
+     "All environments whose checks cost nothing, comma-separated; '' makes none free"},
     repeatable({"meter", "NAME[=SCOPES]", "A meter, and the scopes that count on it; repeatable"}),
 };
 constexpr CommandFlag create_only_flags[] = {
@@ -56,7 +58,8 @@ constexpr CommandFlag update_only_flags[] = {
     {"default-plan", "SLUG", "Make each new owner a customer on this plan"},
     repeatable({"portal-origin", "URL", "A site that may show the portal in a frame; repeatable"}),
     {"portal-max-grace", "DURATION", "How long a customer's old token may outlast its rotation"},
-    {"portal-statements", "true|false", "Show customers their statements [only with meters]"},
+    {"portal-statements", "true|false",
+     "Show customers their statements [with meters, named limits or overage]"},
     {"portal-color", "COLOR", "Main color of the portal, such as '#5b3df5'"},
     {"portal-font", "NAMES", "Fonts of the portal, such as 'Inter, sans-serif'"},
     {"portal-radius", "PIXELS", "Radius of the portal's corners, from 0px to 24px"},
@@ -267,9 +270,15 @@ constexpr CommandRow rows[] = {
          "cluster and its edges (scope cluster:read), the webhooks (events:read), and the time\n"
          "zones of the newest keys' quotas (workspaces:read and keys:read). With a light edge's\n"
          "settings, it tries each upstream URL. It changes nothing: its one temporary file is\n"
-         "deleted. Each line starts with ok, warn or fail; exit code 1 if any line says fail.\n"
-         "It warns if backups or checkpoint_copy are missing, or if the signing key is in the\n"
-         "data directory.\n",
+         "deleted. Each line starts with ok, warn or fail; exit code 1 if any line says fail.\n\n"
+         "It shows each workspace's onStale, and warns if\n"
+         "  - backups are missing, or the newest is older than three times the job's --every\n"
+         "    (27 hours without it)\n"
+         "  - checkpoint_copy is unset, unwritable or in the data directory\n"
+         "  - the signing key is in the data directory\n"
+         "  - `serve --dev` created the ledger\n"
+         "  - a workspace has plans, but neither requires customers nor has a default plan\n"
+         "With --url, the facts about the server's files and backups come from its metrics.\n",
      .example = "keyledger doctor --data /var/lib/keyledger\n"
                 "keyledger doctor --config /etc/keyledger.toml --url https://keys.example.com\n",
      .settings = SettingsUse::doctor,

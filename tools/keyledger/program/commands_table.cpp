@@ -196,7 +196,8 @@ constexpr CommandRow local_rows[] = {
      .words = "completion",
      .summary = "Print a shell completion script",
      .about = "For bash, zsh and fish. To offer workspaces and plans, the script asks the server\n"
-              "that the command would use, and waits for at most a second.\n",
+              "that the command would use, and waits for at most a second.\n"
+              "Generate a saved script again after an upgrade.\n",
      .example = "source <(keyledger completion bash)\n"
                 "keyledger completion zsh > /usr/local/share/zsh/site-functions/_keyledger\n"
                 "keyledger completion fish > ~/.config/fish/completions/keyledger.fish\n",

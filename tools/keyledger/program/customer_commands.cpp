@@ -27,7 +27,9 @@ constexpr CommandFlag set_flags[] = {
     {"quota", "N[/WINDOW]", "Usage limit of all their keys; N alone keeps the plan's window"},
     time_zone_flag,
     anchor_flag,
-    overage_flag,
+    {"overage", overage_flag.value,
+     "Units that they may use beyond the quota, to be billed; 0 is a hard limit, and '' returns to "
+     "the plan's"},
     overdraft_flag,
     quota_lease_flag,
     named_limit_flag,
@@ -40,7 +42,9 @@ constexpr CommandFlag set_flags[] = {
 };
 constexpr CommandFlag adopt_flags[] = {
     workspace_of_all,
-    {"dry-run", "", "Show what would happen, and change nothing"},
+    {"dry-run", "",
+     "Show what would happen, and change nothing; docs/contributing/imports.md explains the codes "
+     "of warnings"},
     repeatable({"owner", "TEXT", "Only this owner; repeatable"}),
     {"merge-limits", "", "Let keys with equal limits but separate counters share one allowance"},
     {"ignore-expiry", "", "Also adopt owners whose keys all expire"},
@@ -251,16 +255,20 @@ constexpr CommandRow rows[] = {
     {.run = via_api<print_all_statements>,
      .words = "statements list",
      .summary = "Print every customer's statement for a billing period",
-     .about = "Each customer has their own period. Bill from the `lines` of -o json: each\n"
-              "line's fromPlan + overage at its plan's price, or only its overage if a fee\n"
-              "covers the plan. CSV adds up all plans, including free trials, and the\n"
-              "table's COST also includes prepaid units. Without `lines`, bill\n"
-              "cost + adjustments, and deduct prepaid and trial units yourself.\n"
-              "`lines` has no meters: bill those from `meterLines` in the same way.\n"
-              "Prints nothing unless all statements have arrived. Warns if any is not final,\n"
-              "or may lack checks.\n",
+     .about =
+         "Each customer has their own period. Prints nothing unless all statements have\n"
+         "arrived. Warns if any is not final, or may lack checks.\n\n"
+         "Bill from the `lines` of -o json: each line's fromPlan + overage at its plan's\n"
+         "price, or only its overage if a fee covers the plan. `lines` has no meters: bill\n"
+         "those from `meterLines` in the same way. Without `lines`, bill cost + adjustments,\n"
+         "and deduct prepaid and trial units yourself.\n\n"
+         "CSV adds up all plans, including free trials, and the table's COST also includes\n"
+         "prepaid units. CSV has the totals in fromPlan, fromCredits and overage, and those of\n"
+         "adjustments in adjustmentsFromPlan, adjustmentsFromCredits and adjustmentsOverage.\n"
+         "It appends eight columns for each meter, from meters.NAME.cost to\n"
+         "meters.NAME.adjustmentsOverage.\n",
      .example =
-         "keyledger statements list --workspace acme --ended-after 2026-12-01 --strict -o csv\n"
+         "keyledger statements list --workspace acme --ended-after 2026-12-01 --strict -o json\n"
          "keyledger statements list --workspace acme --period current\n",
      .flags = statement_flags,
      .client = ClientUse::reads,

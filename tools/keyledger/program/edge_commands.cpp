@@ -115,7 +115,8 @@ constexpr CommandRow rows[] = {
      .words = "edge-groups delete",
      .summary = "Remove an edge group permanently",
      .about =
-         "Asks for confirmation. Stop its edges first, so that they report their last checks.\n",
+         "Asks for confirmation. Stop its edges first, so that they report their last checks.\n"
+         "An edge that still runs leaves a UsageGap.\n",
      .example = "keyledger edge-groups delete us\n",
      .flags = remove_flags,
      .argument = "GROUP",

@@ -12,8 +12,9 @@ constexpr CommandFlag erase_flags[] = {
     repeatable({"mention", "TEXT",
                 "Erase values that contain this name or IP address; repeatable, up to 10"}),
     only_once({"account", "ID", "Erase this account's owner, name, metadata and reasons"}),
-    only_once(
-        {"webhook", "ID", "Erase this webhook's earlier URLs and headers; all, if it was removed"}),
+    only_once({"webhook", "ID",
+               "Erase this webhook's earlier URLs and headers; all, if it was removed (its "
+               "WebhookSet events have the ID)"}),
     {"dry-run", "", "Only show what would be erased, and what would remain"},
     {"revoke", "", "Also revoke the keys that are erased"},
     {"keep", "", "Let these keys work on, without an owner"},
@@ -34,8 +35,9 @@ constexpr CommandRow rows[] = {
          "events remain, and so do their proofs. Asks for confirmation on a terminal.\n\n"
          "Without --owner, --account also erases all keys in the account, if the account has an\n"
          "owner or if you give --revoke or --keep.\n\n"
-         "The output lists what remains, and what to do about it. The exit code is 5 if a value\n"
-         "remains that is likely to name the person.\n\n"
+         "The output lists what remains, and what to do about it. The exit code is 5 if a\n"
+         "value remains that is likely to name the person. It is 3 if there is nothing to\n"
+         "erase, and 0 for any dry run.\n\n"
          "If the owner has keys that still work, --revoke or --keep is required. Every node then\n"
          "deletes the data from its files; `erasures list` shows when all have finished. The data\n"
          "remains in old backups and in log files.\n",

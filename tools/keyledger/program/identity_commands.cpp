@@ -45,10 +45,12 @@ constexpr CommandRow rows[] = {
          "Opens a page of the console, and asks for the code that it shows. The browser may be on\n"
          "another machine. Standard input or --token-file can supply the code instead. Later\n"
          "commands for the same URL use the session, unless KEYLEDGER_TOKEN or\n"
-         "KEYLEDGER_WORKLOAD is set.\n"
+         "KEYLEDGER_WORKLOAD is set.\n\n"
          "The code works once, within 10 minutes. Without a terminal, end it with Enter\n"
          "and Ctrl-D. The session is saved in $XDG_STATE_HOME/keyledger/sessions; a file\n"
-         "that others can read is ignored.\n",
+         "that others can read is ignored.\n\n"
+         "The session also ends when you sign out in that browser. It may make 200 requests in\n"
+         "10 seconds, and commands wait at that limit.\n",
      .example = "keyledger login\n"
                 "keyledger login --url https://keys.example.com --no-browser\n",
      .flags = login_flags,

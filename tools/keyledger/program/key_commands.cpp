@@ -144,7 +144,9 @@ constexpr CommandFlag offboard_flags[] = {
     {"dry-run", "", "Only list what would happen"},
     {"customer-keys", "CHOICE", "keep, suspend or revoke; required without --dry-run"},
     {"end-widened", "", "Also end the administrators that they widened or resumed"},
-    {"end-rules", "", "Also remove the sign-on rules that they wrote; signs all people out"},
+    {"end-rules", "",
+     "Also remove the sign-on rules that they wrote; signs all people out. If a rule stays as "
+     "would_widen, all else ends, and the exit code is 5"},
     {"keep", "LIST", "IDs to leave alone, comma-separated"},
     {"since", "TIME", "Ignore what the administrator did before this time"},
     {"suspend", "", "Suspend the administrator instead of revoking them"},
@@ -181,7 +183,9 @@ constexpr CommandFlag compare_flags[] = {
     {"workspace", "SLUG", "Only changes in this workspace"},
     {"revoke", "", "Repeat the other copy's revocations and other restrictions"},
     {"bring-back", "", "With --revoke: make the keys and tokens work that only it has"},
-    {"bill", "", "Record the lost credits, usage and refunds; safe to repeat"},
+    {"bill", "",
+     "Record the lost credits, usage and refunds, but not the number of checks; safe to repeat. "
+     "Needs cluster:read to see that an idle edge has nothing left to report"},
     {"edges-gone", "", "With --bill: don't wait for the reports of absent light edges"},
     {"reason", "TEXT", "With --revoke or --bill: reason, recorded in the events"},
     {"yes", "", "Skip the confirmation; required without a terminal"},
@@ -282,7 +286,9 @@ constexpr CommandRow rows[] = {
      .words = "keys rotate",
      .summary = "Give a key a new token, shown once",
      .about = "The old token stops working immediately, or after --grace. `keys retire` ends it "
-              "earlier.\n",
+              "earlier.\n\n"
+              "Only the token changes. If the key or its customer is expired, suspended or not\n"
+              "valid yet, the new token is denied too, and a warning names the cause.\n",
      .example = "keyledger keys rotate key_01J00000000000000000000000 --grace 24h\n"
                 "keyledger keys rotate key_01J00000000000000000000000 --quiet > token\n",
      .flags = rotate_flags,
@@ -439,14 +445,18 @@ constexpr CommandRow rows[] = {
     {.run = via_api<find_tokens>,
      .words = "tokens find",
      .summary = "Find the owners of leaked tokens",
-     .about = "Finds tokens anywhere in a file or standard input: in logs, shell histories, "
-              "configuration,\n"
-              "URLs. Never pass them as arguments. sha256: followed by 64 digits is a digest. The "
-              "command\n"
-              "changes nothing and does not count as a check. Exit code 1 if a token, or a line "
-              "that is a\n"
-              "single word, matches no key.\n"
-              "Exit code 1 also if the file has masked findings, is cut off, or is not text.\n",
+     .about =
+         "Finds tokens anywhere in a file or standard input: in logs, shell histories,\n"
+         "configuration, URLs. Never pass them as arguments. sha256: followed by 64 digits is\n"
+         "a digest. The command changes nothing and does not count as a check.\n\n"
+         "It sends the server only digests, so that the tokens spread no further, except to\n"
+         "find an imported key with another kind of hash.\n\n"
+         "Exit code 1 if a token, or a line that is a single word, matches no key. It is also\n"
+         "1 if the file may hide tokens: it has masked findings, is cut off, compressed or not\n"
+         "text, reports errors of the scanner, or has no token and an unknown layout. To\n"
+         "search a file such as package.json as plain text, pipe it through `grep -H ''`.\n\n"
+         "The command lists the keys that might match a masked token. If only a few characters\n"
+         "are visible, that needs keys:read, so that a scanner's key can't list all keys.\n",
      .example = "keyledger tokens find --file leaked.txt\n"
                 "keyledger tokens find --quiet < token.txt\n",
      .flags = find_flags,
@@ -456,14 +466,15 @@ constexpr CommandRow rows[] = {
     {.run = via_api<revoke_tokens>,
      .words = "tokens revoke",
      .summary = "Revoke the keys of leaked tokens",
-     .about = "Finds tokens anywhere in a file or standard input, like `tokens find`. If rotation "
-              "already\n"
-              "replaced a token, only that token is revoked, and the key keeps its newer one. "
-              "Shows the\n"
-              "result for each token, by digest. Exit code 1 if a token, or a line that is a "
-              "single word,\n"
-              "matches no key, 5 if the last administrator key was kept.\n"
-              "Exit code 1 also if the file has masked findings, is cut off, or is not text.\n",
+     .about = "Finds tokens anywhere in a file or standard input, like `tokens find`. If rotation\n"
+              "already replaced a token, only that token is revoked, and the key keeps its newer\n"
+              "one. Shows the result for each token, by digest.\n\n"
+              "It normally sends only digests. It sends the token of an imported key with another\n"
+              "kind of hash, and that of an administrator key with scopes that you lack, because\n"
+              "only the token proves the leak.\n\n"
+              "Exit code 1 if a token, or a line that is a single word, matches no key, or if the\n"
+              "file may hide tokens, such as masked ones (see `help tokens find`); 5 if the last\n"
+              "administrator key was kept.\n",
      .example = "keyledger tokens revoke --file leaked.txt --reason 'found on a forum'\n"
                 "keyledger tokens revoke --yes < leaked.txt\n",
      .flags = tokens_flags,

@@ -93,10 +93,12 @@ constexpr CommandRow rows[] = {
      .words = "keys refund",
      .summary = "Give used units back to a key's quota",
      .about =
-         "Gives back to the key and its account at most what they used in the current window;\n"
-         "`refunded` says how much that was. An account gets back only what was charged to its\n"
-         "own ID. Use --idempotency-key, so that a retry doesn't refund twice.\n"
-         "In JSON, `refunded` is only the cost, and `meters` has the units of meters.\n",
+         "Takes units off the bill, but no more than the key has used; `refunded` says how\n"
+         "many. Units of the current window also return to the quotas of the key and its\n"
+         "account.\n\n"
+         "An account gets back only what was charged to its own ID. Use --idempotency-key, so\n"
+         "that a retry doesn't refund twice. In JSON, `refunded` is only the cost, and\n"
+         "`meters` has the units of meters.\n",
      .example = "keyledger keys refund key_01J00000000000000000000000 --cost 10 --idempotency-key "
                 "undo-7\n",
      .flags = refund_flags,

@@ -14,7 +14,9 @@ constexpr CommandFlag open_flags[] = {
     {"name", "TEXT", "The review's name; it can never be erased", true},
     {"due-at", "TIME", "When it becomes overdue, such as 2027-03-31 or +14d", true},
     {"environment", "NAME", "Only the keys of this environment"},
-    {"scope", "SCOPE", "Only the keys that have this scope, also through a wildcard"},
+    {"scope", "SCOPE",
+     "Only the keys that have all of this scope, also through a wildcard; leads:* omits a key with "
+     "only leads:read"},
     {"quiet", "", "Print only the review's ID"},
 };
 constexpr CommandFlag list_flags[] = {

@@ -11,7 +11,9 @@ constexpr CommandFlag workspace{"workspace", "SLUG", "Workspace of the keys", tr
 constexpr CommandFlag by{"by", "key|owner|account", "What each row adds up [key]"};
 constexpr CommandFlag month{"month", "YYYY-MM", "A calendar month in UTC"};
 constexpr CommandFlag since{"since", "TIME", "First day, such as 2026-11-17"};
-constexpr CommandFlag until{"until", "TIME", "Last day, which is included [today]"};
+constexpr CommandFlag until{"until", "TIME",
+                            "Last day, which is included, or a time, which isn't; -1d is the start "
+                            "of yesterday, so give its date to include it [today]"};
 constexpr CommandFlag environment{"environment", "NAME", "Only keys of this environment"};
 constexpr CommandFlag owner{"owner", "TEXT", "Only keys of this owner"};
 constexpr CommandFlag account{"account", "ID", "Only keys of this account"};
@@ -63,7 +65,8 @@ constexpr CommandRow rows[] = {
               "which follows their billing periods, plans and credits.\n"
               "Needs --month or --since. Days are in UTC, and the cost is after refunds.\n"
               "Prints nothing unless the whole export has arrived. Warns if the period is not\n"
-              "over, had to be rounded, or may lack checks because of a UsageGap.\n",
+              "over, had to be rounded, or may lack checks because of a UsageGap.\n\n"
+              "-o cloudevents prints one io.keyledger.usage event for each row.\n",
      .example = "keyledger usage export --workspace acme --month 2026-11 --by owner -o csv\n",
      .flags = export_flags,
      .client = ClientUse::reads,

@@ -63,7 +63,7 @@ constexpr CommandRow rows[] = {
          "http:// and private addresses need the server's setting notices.allowed_networks.\n\n"
          "Types: api_key.created, api_key.updated, api_key.rotated, api_key.suspended,\n"
          "api_key.resumed, api_key.revoked, api_key.expiring, api_key.quota_reached,\n"
-         "api_key.used_after_end, api_key.unused.\n\n"
+         "api_key.used_after_end, api_key.unused, review.overdue, identity.break_glass_used.\n\n"
          "Creating, changing, testing and removing webhooks needs the scopes workspaces:write and\n"
          "events:read.\n",
      .example = "keyledger webhooks create --to https://hooks.example.com/keyledger\n"
@@ -100,7 +100,9 @@ constexpr CommandRow rows[] = {
          "and a new URL needs them again, or --no-headers.\n\n"
          "--after continues with the first notice after that event, and forgets those that were\n"
          "set aside. An earlier event sends notices again, with the same webhook-id; `now` skips\n"
-         "all that are waiting.\n",
+         "all that are waiting.\n\n"
+         "If the server's URL has a path prefix, give it in KEYLEDGER_URL, so that it can't be\n"
+         "mistaken for the receiver's.\n",
      .example = "keyledger webhooks update wh_01J00000000000000000000000 --to-file url.txt\n"
                 "keyledger webhooks update wh_01J00000000000000000000000 --types api_key.revoked\n"
                 "keyledger webhooks update wh_01J00000000000000000000000 --after 48210\n"
@@ -145,8 +147,8 @@ constexpr CommandRow rows[] = {
          "every word that could be an imported token. `tokens revoke` prefers digests, and\n"
          "needs keys:write.\n\n"
          "Exit code 0 also if the file has no tokens; 1 if a token with a valid checksum matches\n"
-         "no key, or if the file has masked findings, is cut off, or is not text; 5 if the last\n"
-         "administrator key was kept.\n",
+         "no key, or if the file may hide tokens, such as masked ones (see `help tokens find`);\n"
+         "5 if the last administrator key was kept.\n",
      .example = "keyledger leaks report build.log --source 'CI logs'\n"
                 "keyledger leaks report - --source gitleaks --yes < findings.json\n",
      .flags = report_flags,

@@ -244,12 +244,12 @@ const SettingRow settings[] = {
          return TextField{s.cluster.peer_address, "HOST:PORT", peer_problem};
      }},
     {"peer_cert", serve, anywhere, "FILE",
-     "This node's certificate for connections between nodes (PEM)",
+     "This node's certificate for connections between nodes (PEM or DER)",
      [](Settings& s) { return path(s.cluster.peer_cert); }, recorded},
-    {"peer_key", serve, anywhere, "FILE", "Private key of peer_cert (PEM)",
+    {"peer_key", serve, anywhere, "FILE", "Private key of peer_cert (PEM or DER)",
      [](Settings& s) { return path(s.cluster.peer_key); }},
     {"peer_ca", serve, anywhere, "FILE",
-     "CA that signs the certificates of all nodes, and no others (PEM)",
+     "CA that signs the certificates of all nodes, and no others (PEM or DER)",
      [](Settings& s) { return path(s.cluster.peer_ca); }, recorded},
     {"peer_insecure", serve, anywhere, "",
      "Connect to other nodes without TLS; allowed on loopback only",
@@ -277,22 +277,30 @@ const SettingRow settings[] = {
      }},
     {"election_timeout", serve, anywhere, "DURATION",
      "Time without a leader before an election starts (up to double); must be the same on all "
-     "nodes",
+     "nodes. A read lease lasts four times as long",
      [](Settings& s) { return duration(s.cluster.election_timeout, 200ms, 10s); }},
     {"clock_jumps", serve, anywhere, "WORD",
-     "What happens when the clock jumps ahead; auto keeps a jump of over 90 days out of the "
-     "ledger for an hour",
+     "Which forward jumps of the clock are held, that is, kept out of the ledger until the clock "
+     "is corrected. `auto` holds a jump of over 90 days while the server runs, for at most an "
+     "hour, also if all clocks of a cluster jump together. `hold` holds a single server's jump of "
+     "over a minute (after a reboot, of over five years); it also holds a real pause, so quotas "
+     "that were due to refill during it don't. `follow` holds nothing. A hold survives a restart. "
+     "During it, the server denies tokens that have expired by the new time, but its light edges "
+     "don't",
      [](Settings& s) { return choice(jump_policies, s.clock_jumps); }, recorded},
     {"upstream", serve, anywhere, "URL",
-     "Run as a light edge of the voters with these API URLs (docs/operate/edges.md)",
+     "Run as a light edge of the voters with these API URLs; it moves to the next whenever one "
+     "fails (docs/operate/edges.md)",
      [](Settings& s) -> Field {
          return TextsField{s.upstream.urls, "a URL", upstream_url_problem};
      },
      recorded},
-    {"upstream_token_file", serve, anywhere, "FILE", "File with the token of the edge's group",
+    {"upstream_token_file", serve, anywhere, "FILE",
+     "File with the token of the edge's group; exit code 78 if it is wrong",
      [](Settings& s) { return path(s.upstream.token_file); }},
     {"upstream_key", serve, anywhere, "VKEY",
-     "The ledger's verifier key, with which a light edge verifies all that it receives",
+     "The ledger's verifier key, with which a light edge verifies all that it receives; exit code "
+     "78 if it is wrong",
      [](Settings& s) -> Field {
          return TextField{s.upstream.key, "a verifier key", upstream_key_problem, true};
      },
@@ -306,7 +314,8 @@ const SettingRow settings[] = {
          return TextField{s.upstream.edge_name, "a name", edge_name_problem};
      }},
     {"feed_copy", serve, anywhere, "FILE",
-     "File on a shared volume from which new light edges start while no voter answers",
+     "File on a shared volume from which new light edges start while no voter answers. Its folder "
+     "must exist, and a new edge needs the token that the others used when the outage began",
      [](Settings& s) { return path(s.upstream.feed_copy); }, recorded},
     {"format_max", serve, anywhere, "N",
      "Highest ledger format to write, so that older versions can read the ledger "

@@ -14,7 +14,8 @@ namespace keyledger { inline namespace tools {
 
 inline constexpr CommandFlag credentials_command_flag{
     "credentials-command", "COMMAND",
-    "For s3://: program that prints credentials, like AWS's credential_process"};
+    "For s3://: program that prints credentials, like AWS's credential_process; it gets 60 "
+    "seconds, no shell and no KEYLEDGER_* variables"};
 
 // Names are relative to the prefix. Every call retries temporary faults, and its failure names the
 // object. Use a Bucket on one thread.
