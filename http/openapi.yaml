@@ -4950,8 +4950,8 @@ paths:
         subject counts. If the address belongs to a person, revoke them first.
 
         An invitation has only its inviter's authority. It replaces a role from `roles` only if the inviter had that
-        role's scopes, or every role's if the provider left out the groups. An unclaimed one is revoked when its
-        inviter is suspended or revoked.
+        role's scopes, or every role's if the provider left out the groups. Otherwise, the rule decides. An unclaimed
+        invitation is revoked when its inviter is suspended or revoked.
 
         To resume or invite a blocked person, you need all scopes of whoever suspended or revoked them. If your access
         came from that person, you can resume, invite or erase them only if you blocked them yourself. Revoking a
@@ -9133,7 +9133,7 @@ components:
       description: |
         Your ID of the customer, percent-encoded once. Don't let a proxy decode the path. `%3A` is always part of the
         owner: only a literal colon starts an action. Spaces around an owner are ignored, so append `%20` to `.` and
-        `..`, which clients would otherwise remove from the path.
+        `..`, which clients would otherwise remove from the path. Owners are case-sensitive.
       schema:
         type: string
         minLength: 1
@@ -16586,9 +16586,9 @@ components:
           type: [boolean, 'null']
           description: |
             Also revoke the admin keys, people and workloads that they widened or resumed. A widened invitation is
-            suspended instead, and so are the open invitations of those who are revoked. It can't be combined with
-            `force`. It ends only those who still have the added access, so take that away first to keep one. Whatever
-            they created stays.
+            suspended instead, and so are the open invitations of those who are revoked, because revoking these
+            invitations could let the sign-on rules give more. It can't be combined with `force`. It ends only those who
+            still have the added access, so take that away first to keep one. Whatever they created stays.
         endRules:
           type: [boolean, 'null']
           description: |
