@@ -137,6 +137,7 @@ TEST_CASE("-f is --file, as kubectl spells it, but stays a value behind another 
         CHECK(parse(words).line.value("file") == "a=b");
     CHECK(parse({"apply", "-f", "-", "--file", "b"}).line.flags.at("file") == Words{"-", "b"});
     CHECK(parse({"apply", "--reason", "-f"}).line.value("reason") == "-f");
+    CHECK(parse({"apply", "--reason", "-f=a"}).line.value("reason") == "-f=a");
     CHECK(parse({"apply", "--reason", "-f", "a"}).exit_code == ExitCode::usage);
 }
 

@@ -36,9 +36,9 @@ std::string without_flag_value(const std::string& word) {
 // The flags of other commands count too: `--reason --dry-run` must not run a command that has no
 // dry run. Other words with a dash, such as `-7d` or `-owner`, are values.
 bool is_known_flag(CommandTable table, const FlagForms& own, const std::string& word) {
-    // Releases took this for a value. If it is meant as the flag, its file is a stray argument.
-    if (word == "-f") return false;
     const std::string name = without_flag_value(word);
+    // Releases took this for a value, and scripts may rely on that.
+    if (name == "-f") return false;
     if (own.contains(name) || name == "--help" || name == "-h" || name == "--version") return true;
     return std::ranges::any_of(table, [&](const CommandRow& row) {
         if (name.starts_with("--")) return flag_forms_of(row).contains(name);
