@@ -45,6 +45,9 @@ class Proofs(ReportCase):
         self.cli("audit", "report", "key", key.id, "--to", directory)
         checked = run_program("audit", "verify", "--file", directory / "proof.json", "--key", vkey)
         self.assertEqual(checked.returncode, SUCCESS, checked.stderr)
+        mistaken = run_program("audit", "verify", "--file", directory, "--key", vkey)
+        self.assertNotEqual(mistaken.returncode, SUCCESS)
+        self.assertIn("check it with `keyledger audit verify-reports`", mistaken.stderr)
         nobody = "key_00000000000000000000000000"
         said = self.cli("audit", "report", "key", nobody, status=NOT_FOUND).stderr
         self.assertIn("the proof shows that this key did not exist", said)

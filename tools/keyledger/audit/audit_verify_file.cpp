@@ -121,7 +121,15 @@ ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
     if (std::filesystem::is_directory(file, error)) {
         if (const auto irregular = first_irregular(file))
             return say(line, irregular_text(*irregular), ExitCode::integrity);
-        return verify_export_at(line, file, keys);
+        const ExitCode verdict = verify_export_at(line, file, keys);
+        // Otherwise an auditor could take the failure for a sign that honest reports are forged.
+        if (verdict != ExitCode::success && std::filesystem::exists(file + "/index.json", error))
+            say(line,
+                file +
+                    " looks like a folder of reports, not an export: check it with "
+                    "`keyledger audit verify-reports`",
+                verdict);
+        return verdict;
     }
     if (keys.empty())
         return say(line, "to verify a receipt or a proof, give --key VKEY", ExitCode::usage);
