@@ -2,7 +2,8 @@
 
 They start as drivers do, with the settings `url`, `token` and `workspace`. `/leads` has one guard
 and costs 1; `/export` has two and costs 3. Their handler prints `handled ID` for the query's `id`,
-and obeys its `does`: 200, 500, throw, slow-200 or slow-500.
+and obeys its `does`: 200, 500, throw, slow-200 or slow-500. In Go and Hono, slow work lasts until a
+hang-up cancels it, as in a proxy.
 """
 
 import shutil

@@ -56,6 +56,7 @@ class Request:
 
     kind: Kind
     path: str
+    is_cancelled: bool  # its hang-up cancels the handler's work
     token: str = dataclasses.field(default_factory=lambda: secrets.token_hex(16), repr=False)
     key_id: str = ""
     is_after_kill: bool = False  # it began when the node was dead
@@ -68,10 +69,14 @@ class Request:
         return COSTS[self.path]
 
     @property
+    def is_refundable(self):
+        return self.kind.fails and not self.is_cancelled
+
+    @property
     def outcome(self):
         if self.status == 503:
             return "unavailable"
-        if self.handled and self.kind.fails:
+        if self.handled and self.is_refundable:
             return "failed"
         if self.status is None:
             return "abandoned"
@@ -79,16 +84,20 @@ class Request:
 
     def is_billed_rightly(self):
         if self.handled:
-            return self.billed == (0 if self.kind.fails else self.cost)
+            return self.billed == (0 if self.is_refundable else self.cost)
         if self.outcome == "abandoned" or (self.status == 503 and not self.is_after_kill):
             # The application may never have learnt that a check was allowed.
             return 0 <= self.billed <= self.cost
         return self.billed == 0
 
 
-def mixed_requests():
+def mixed_requests(hang_ups_cancel):
     requests = [
-        Request(kind, kind.paths[number % len(kind.paths)])
+        Request(
+            kind,
+            kind.paths[number % len(kind.paths)],
+            is_cancelled=hang_ups_cancel and kind.hangs_up == "in the handler",
+        )
         for kind in KINDS
         for number in range(kind.count)
     ]

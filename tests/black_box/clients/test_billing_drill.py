@@ -28,6 +28,8 @@ LATEST = {"X-Ledger-At-Least": "latest"}
 OUTCOMES = ("successful", "denied", "failed", "abandoned", "unavailable")
 # Refunds are retried after 1, 2, 4, 8 and 16 seconds.
 SETTLING_SECONDS = 60
+# In these, a hang-up cancels the request, so the guard doesn't refund the failure that follows.
+CANCELLING = ("Hono", "net/http")
 
 
 def table_of(columns):
@@ -114,7 +116,7 @@ class BillingDrill(ClusterCase):
 
     def drill(self, framework, command, role, place):
         """Kills a node with this role, whose URL has this place in the application's list."""
-        node, requests = self.cluster.wait_for_leader(), mixed_requests()
+        node, requests = self.cluster.wait_for_leader(), mixed_requests(framework in CANCELLING)
         root = self.enterContext(contextlib.closing(patient(node, self.cluster.token)))
         slug = self.workspace(node)
         self.enrol(root, slug, requests)

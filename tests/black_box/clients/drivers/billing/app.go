@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"time"
 
 	"keyledger.example/keyledger"
 )
@@ -18,7 +17,7 @@ func work(w http.ResponseWriter, r *http.Request) {
 	does := r.FormValue("does")
 	fmt.Println("handled", r.FormValue("id"))
 	if strings.HasPrefix(does, "slow") {
-		time.Sleep(100 * time.Millisecond)
+		<-r.Context().Done()
 	}
 	if does == "throw" {
 		panic("the handler has failed")

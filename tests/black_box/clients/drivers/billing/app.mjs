@@ -1,4 +1,5 @@
 // The application of test_billing_drill.py, in the framework that its argument names.
+import { once } from "node:events";
 import { createServer } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import { Keyledger, expressGuard, fastifyGuard, honoGuard } from "keyledger";
@@ -8,9 +9,10 @@ const client = new Keyledger({ url, token });
 const leads = { workspace, scopes: ["leads:read"], refundOn: (status) => status >= 500 };
 const inner = { workspace, scopes: ["leads:export"], cost: 3 };
 
-async function work({ id, does }) {
+async function work({ id, does }, signal) {
   console.log(`handled ${id}`);
-  await setTimeout(does.startsWith("slow") ? 100 : 0);
+  if (!does.startsWith("slow")) await setTimeout(0);
+  else await (signal ? once(signal, "abort") : setTimeout(100));
   if (does === "throw") throw new Error("the handler has failed");
   return does.endsWith("500") ? 500 : 200;
 }
@@ -41,7 +43,8 @@ const frameworks = {
     const { createAdaptorServer } = await import("@hono/node-server");
     const { Hono } = await import("hono");
     const app = new Hono();
-    const handler = async (context) => context.text("done", await work(context.req.query()));
+    const handler = async (context) =>
+      context.text("done", await work(context.req.query(), context.req.raw.signal));
     app.get("/leads", honoGuard(client, leads), handler);
     app.use("/export/*", honoGuard(client, leads));
     app.get("/export", honoGuard(client, inner), handler);
