@@ -26,6 +26,7 @@ class Plan:
 @dataclasses.dataclass(eq=False)
 class Unit:
     time: float
+    environment: str | None
     paid_by: str = "plan"  # or "credit", or "overdraft"
 
 
@@ -97,10 +98,10 @@ class Customer:
         fits = not self.quota or len(self.in_window(now)) + cost <= self.quota.limit
         return fits and not self.is_blocked
 
-    def pay(self, cost, time, may_use_credits=True):
+    def pay(self, cost, time, environment, may_use_credits=True):
         """Returns the units that neither the plan nor credits cover."""
         counted = sum(unit.paid_by != "credit" for unit in self.in_window(time))
-        new = [Unit(time) for _ in range(cost)]
+        new = [Unit(time, environment) for _ in range(cost)]
         self.units += new
         beyond = new[max(self.quota.limit - counted, 0) :] if self.quota else []
         while beyond and self.credits and may_use_credits:
@@ -108,10 +109,10 @@ class Customer:
             self.credits -= 1
         return beyond
 
-    def serve(self, cost, now):
+    def serve(self, cost, now, environment):
         """The second sentence."""
         assert not self.is_blocked, f"{self.owner} was served while suspended"
-        uncovered = self.pay(cost, now)
+        uncovered = self.pay(cost, now, environment)
         for unit in uncovered:
             unit.paid_by = "overdraft"
         overdrawn = sum(unit.paid_by == "overdraft" for unit in self.in_window(now))
@@ -119,20 +120,38 @@ class Customer:
             f"{self.owner} got {overdrawn} units beyond {self.quota}"
         )
 
-    def refund(self, count: int, credits: int, now: float) -> None:
-        """`credits` came back, as the statements say."""
+    def refund(self, count: int, credits: int, now: float, environment: str | None) -> None:
+        """`credits` came back, as the statements say. `environment` is that of a named key."""
         window = self.in_window(now)
-        gone = sorted(self.units, key=lambda unit: -unit.time)[:count]
-        for _ in gone:
-            self.give_back(now)
+        gone = self.in_order_of_refund(now, environment)[:count]
+        for unit in gone:
+            self.give_back(unit, now)
+        if environment:
+            self.trade(environment, [unit for unit in gone if unit.environment != environment])
         self.credits += min(max(credits, 0), sum(unit not in window for unit in gone))
         previous = self.bounds(self.calendar, self.bounds(self.calendar, now)[0] - 1)[0]
         self.old_refunds += sum(unit.time < previous for unit in gone)
 
-    def give_back(self, now):
-        """The newest unit counts as never used, so the credit that it cost comes back."""
+    def in_order_of_refund(self, now: float, environment: str | None) -> list[Unit]:
+        """The newest first. A key prefers its environment, but never across a current start."""
+        starts = [self.bounds(each, now)[0] for each in (self.quota, self.calendar) if each]
+
+        def rank(unit: Unit) -> tuple[int, bool, float]:
+            is_foreign = bool(environment) and unit.environment != environment
+            return sum(unit.time < start for start in starts), is_foreign, -unit.time
+
+        return sorted(self.units, key=rank)
+
+    def trade(self, environment: str, refunded: list[Unit]) -> None:
+        """For each refunded unit of another environment, the key's gives up one of its own."""
+        own = [unit for unit in self.units if unit.environment == environment]
+        own.sort(key=lambda unit: -unit.time)
+        for unit, foreign in zip(own, refunded, strict=False):
+            unit.environment = foreign.environment
+
+    def give_back(self, unit, now):
+        """The unit counts as never used, so the credit that it cost comes back."""
         window = self.in_window(now)
-        unit = max(self.units, key=lambda unit: unit.time)
         self.units.remove(unit)
         if unit not in window:
             return

@@ -166,7 +166,7 @@ class Years(ReportSteps, LimitCase):
         if code != "valid":
             self.assertFalse(customer.must_be_served(cost, now), (code, customer.quota))
             return False
-        customer.serve(cost, now)
+        customer.serve(cost, now, key.environment)
         customer.entries.append(Entry(now, key.environment, checks=1, used=cost))
         key.units += cost
         if customer.plan.overdraft or not customer.plan.quota:
@@ -250,7 +250,7 @@ class Years(ReportSteps, LimitCase):
         self.tell(path[-4:], cost)
         self.expect(self.root.post(f"{path}:charge", {"cost": cost}))
         now = self.clock.now()
-        customer.pay(cost, now)
+        customer.pay(cost, now, key and key.environment)
         customer.entries.append(Entry(now, key and key.environment, used=cost))
         if key:
             key.units += cost
@@ -268,7 +268,7 @@ class Years(ReportSteps, LimitCase):
         taken = list((by_environment(before, "cost") - by_environment(after, "cost")).elements())
         self.assertEqual(len(taken), refunded)
         prepaid = [by_environment(each, "fromCredits").total() for each in (before, after)]
-        customer.refund(refunded, prepaid[0] - prepaid[1], now)
+        customer.refund(refunded, prepaid[0] - prepaid[1], now, key and key.environment)
         if key:
             had = by_environment(before, "cost")[key.environment]
             self.assertEqual(taken.count(key.environment), min(refunded, had))
@@ -370,7 +370,7 @@ class Years(ReportSteps, LimitCase):
             self.tell(customer.owner, rfc3339(used_at))
             now = self.clock.now()
             is_current = used_at >= customer.bounds(customer.quota or customer.calendar, now)[0]
-            customer.pay(row.cost, used_at, may_use_credits=is_current)
+            customer.pay(row.cost, used_at, key.environment, may_use_credits=is_current)
             key.units += row.cost * (used_at > key.joined)
             entry = Entry(used_at, key.environment, checks=1, used=row.cost)
             if used_at < max(ends, default=0):
