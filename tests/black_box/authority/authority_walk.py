@@ -490,6 +490,10 @@ class Walk:
             for invariant, how in self.limits.spend(customer, kind, self.epoch, everything):
                 keys = [key["id"] for key in self.model.keys_of(customer)]
                 yield self._violation(invariant, how, "verify", None, keys)
+        # An overdraft may add what isn't recorded yet, and the model allows nothing beyond a limit.
+        # Listing checks makes the server record them.
+        if any("overdraft" in (key["quota"] or {}) for key in self.model.keys_of(customer)):
+            self.read(f"/v1/keys/{self.observer_id}/checks?limit=1")
 
     def _violation(self, invariant, how, operation, caller, keys=(), step=None):
         keys = [*keys, *KEY_ID.findall(how)]
