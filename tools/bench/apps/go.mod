@@ -1,6 +1,6 @@
 module hello
 
-go 1.19
+go 1.27
 
 require keyledger.example/keyledger v0.0.0
 
