@@ -7,10 +7,12 @@ ARG BASE=debian:12
 
 FROM ${BASE} AS build
 WORKDIR /src
-# Debian's packages come first, so that a change to the sources doesn't install them again.
-COPY tools/common.sh tools/install-packages tools/
-COPY tools/packages/build.txt tools/packages/package.txt tools/packages/
-RUN tools/install-packages build package && apt-get clean
+# Debian's packages, GCC and CMake come first, so that a change to the sources doesn't install them again.
+COPY tools/common.sh tools/conda-tools tools/install-packages tools/
+COPY tools/packages/build.txt tools/packages/package.txt tools/packages/rattler*.txt \
+    tools/packages/gcc-*-conda.txt tools/packages/cmake-conda.txt tools/packages/
+RUN tools/install-packages build package && bash -c 'source tools/common.sh && use_toolchain' \
+    && apt-get clean && rm -rf ~/.cache
 COPY . .
 # A mirror for the Go toolchain and the Raft library. Empty means Go's default.
 ARG GOPROXY=""

@@ -17,12 +17,72 @@ if [ ! -w "${HOME:-/nonexistent}" ]; then export CCACHE_DIR=${CCACHE_DIR:-$root/
 # Writes to standard error, so that a script's standard output is that of the program it runs.
 say() { printf '%s\n' "$*" >&2; }
 
+gcc_needed=16 cmake_needed=4.4
+
+# at_least NEEDED VERSION
+at_least() { printf '%s\n' "$1" "$2" | sort --check=quiet --version-sort; }
+
+# Puts a GCC and a CMake that are new enough first in PATH. Each is fetched into build/ only if PATH has none.
+use_toolchain() {
+    local name
+    if [ "${SKIP_PACKAGES:-}" = 1 ]; then return 0; fi
+    for name in g++ gcc c++ cc; do
+        if at_least "$gcc_needed" "$("$name" -dumpversion 2>/dev/null)"; then continue; fi
+        fetch_gcc "$(uname -m)" || return
+        PATH=$root/build/gcc-$(uname -m)/commands:$PATH
+    done
+    if ! at_least "$cmake_needed" "$(cmake --version 2>/dev/null | awk 'NR == 1 { print $3 }')"; then
+        "$root/tools/conda-tools" cmake || return
+        # Its bin/ also has conda's openssl and xz, and CMake would search beside it for libraries.
+        mkdir -p "$root/build/cmake/commands"
+        ln -sf ../bin/cmake ../bin/ctest "$root/build/cmake/commands/" || return
+        PATH=$root/build/cmake/commands:$PATH
+    fi
+}
+
+# fetch_gcc MACHINE [SYSROOT]: makes build/gcc-MACHINE/commands, whose compilers use Debian's headers and libraries.
+fetch_gcc() (
+    local place=$root/build/gcc-$1 name own specs
+    if [ ! -f "$root/tools/packages/gcc-$1-conda.txt" ]; then
+        say "$(basename "$0"): no compiler is pinned for $1. Put GCC $gcc_needed or newer in PATH."
+        return 1
+    fi
+    "$root/tools/conda-tools" "gcc-$1" || return
+    exec 9>"$place.lock" && flock 9 || return
+    if [ -d "$place/commands" ]; then return 0; fi
+    own=$(echo "$place/lib/gcc/$1-conda-linux-gnu"/*)
+    # Conda's specs make programs search its lib/, whose zlib and zstd would hide Debian's. These name Debian's
+    # folders for the processor instead, and LD_RUN_PATH names one that has only the compiler's libraries.
+    rm -f "$own/specs"
+    specs=$("$place/bin/$1-conda-linux-gnu-gcc" -dumpspecs) || return
+    printf '%s\n\n*multilib:\n.:../lib64:%s-linux-gnu ;\n\n' "$specs" "$1" >"$own/specs"
+    mkdir -p "$place/commands.new"
+    for name in g++ gcc c++ cc; do
+        printf '#!/bin/bash\nLD_RUN_PATH=%q exec %q --sysroot=%q "$@"\n' \
+            "$own" "$place/bin/$1-conda-linux-gnu-$name" "${2:-/}" >"$place/commands.new/$name" || return
+    done
+    chmod +x "$place/commands.new"/* && mv "$place/commands.new" "$place/commands"
+)
+
+# Whether a preset's folder was configured with a compiler that is too old, which CMake would keep using.
+has_old_compiler() {
+    local version
+    version=$(sed -n 's/^set(CMAKE_CXX_COMPILER_VERSION "\(.*\)")$/\1/p' \
+        "$root/build/$1"/CMakeFiles/*/CMakeCXXCompiler.cmake 2>/dev/null | sort --version-sort | head -1) || true
+    [ -n "$version" ] && ! at_least "$gcc_needed" "$version"
+}
+
 # Configures a preset; further arguments go to CMake.
-configure() { (cd "$root" && cmake --preset "$@"); }
+configure() {
+    use_toolchain || return
+    if has_old_compiler "$1"; then set -- "$@" --fresh; fi
+    (cd "$root" && cmake --preset "$@")
+}
 
 # Builds a preset, or just one target of it.
 build() {
     local preset=$1 target=${2:-all}
+    use_toolchain || return
     (cd "$root" && cmake --build --preset "$preset" --target "$target" --parallel "$jobs")
 }
 
@@ -30,6 +90,7 @@ build() {
 make_program() {
     local folder=$root/build/release log=$root/build/release/program-build.log
     mkdir -p "$folder"
+    use_toolchain || return
     if [ ! -x "$folder/keyledger" ]; then say "Building keyledger; the first time takes a few minutes."; fi
     if [ -t 2 ]; then
         make_release >&2
@@ -39,10 +100,14 @@ make_program() {
         return 1
     fi
 }
-# Ninja configures anew by itself where a CMakeLists.txt has changed, but does not know of the presets.
+# Ninja configures anew by itself where a CMakeLists.txt has changed, but does not know of the presets, or of a newly
+# fetched compiler.
 make_release() {
-    local made=$root/build/release/build.ninja
-    { [ "$made" -nt "$root/CMakePresets.json" ] || configure release; } && build release keyledger
+    local made=$root/build/release/build.ninja compiler=$root/build/gcc-$HOSTTYPE/commands
+    if [ ! "$made" -nt "$root/CMakePresets.json" ] || [ ! "$made" -nt "$compiler" ] || has_old_compiler release; then
+        configure release || return
+    fi
+    build release keyledger
 }
 
 # Sets `as_root`, what makes a command run as root; ends the script where that can't be. The argument says

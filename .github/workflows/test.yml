@@ -57,6 +57,8 @@ jobs:
         build/gocache
       # Each container installs the compilers again, so their files' times say nothing.
       CCACHE_COMPILERCHECK: content
+      # Outside the caches: a copy of GCC for each step would crowd out the rest.
+      RATTLER_CACHE_DIR: /tmp/rattler
     steps:
       - name: Prepare the container for a git clone
         run: |
@@ -74,10 +76,6 @@ jobs:
           path: ${{ env.CACHES }}
           key: ${{ matrix.architecture }}/${{ matrix.step }}/${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: ${{ matrix.architecture }}/${{ matrix.step }}/
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        if: matrix.architecture == 'amd64'
-        with:
-          init-shell: none
       - run: tools/test --${{ matrix.suite }} --step ${{ matrix.step }}
       # Only after a success, since a job that failed early has used few of them.
       - name: Remove the objects that this job didn't use
