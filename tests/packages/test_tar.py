@@ -38,7 +38,7 @@ class Archive(unittest.TestCase):
         key = system.run(f"{client} tokens find <first.key | grep -om1 'key_[0-9A-Z]*'").split()[0]
         system.run(f"{client} keys revoke {key} --yes")
         self.assertEqual(system.attempt(f"{program} verify <first.key").returncode, 4)
-        # The parser throws an exception, which needs the system's libgcc_s.
+        # The parser throws an exception, which must work with the archive's libgcc_s.
         self.assertEqual(system.attempt(f"{program} keys list --workspace").returncode, 2)
 
     def test_it_runs_where_no_library_is_installed(self) -> None:

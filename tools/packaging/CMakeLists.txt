@@ -2,7 +2,7 @@
 # built before, and then this is a project of its own:
 #
 #     cmake -S tools/packaging -B DIR -DKEYLEDGER_PROGRAM=FILE && cmake --install DIR --prefix /usr
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 if(NOT PROJECT_NAME)
     set(CMAKE_INSTALL_LIBDIR lib)  # asked for by GNUInstallDirs, which has no compiler here to find it by
     project(keyledger LANGUAGES NONE)
@@ -10,7 +10,19 @@ endif()
 include(GNUInstallDirs)
 
 if(TARGET keyledger)
+    # The compiler's libraries are newer than the system's, and may lie in build/.
+    foreach(name IN ITEMS libstdc++.so.6 libgcc_s.so.1)
+        ask_gcc(-print-file-name=${name} library)
+        file(REAL_PATH ${library} library)
+        install(FILES ${library} DESTINATION lib/keyledger RENAME ${name})
+    endforeach()
+    # One search path serves before and after installing, and is then cut short. To switch between two, CMake
+    # would pad the first with empty entries, which make the loader search the current folder.
+    set_target_properties(keyledger PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH_USE_LINK_PATH ON
+        INSTALL_RPATH "$ORIGIN/../lib/keyledger;${standard_library_folder}")
     install(TARGETS keyledger RUNTIME)
+    install(CODE "file(RPATH_SET FILE \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/keyledger\"
+        NEW_RPATH [[$ORIGIN/../lib/keyledger]])")
     set(program $<TARGET_FILE:keyledger>)
 else()
     install(PROGRAMS ${KEYLEDGER_PROGRAM} DESTINATION ${CMAKE_INSTALL_BINDIR} RENAME keyledger)
