@@ -22,6 +22,12 @@ import threading
 import time
 import unittest
 
+# Debian's Python can't read the harness.
+if __name__ == "__main__" and sys.version_info < (3, 15):
+    RUNTIME = pathlib.Path(__file__).resolve().parents[2] / "tools" / "runtime"
+    PYTHON = subprocess.check_output([RUNTIME, "python"], text=True).strip() + "/python3"
+    os.execv(PYTHON, [PYTHON, *sys.argv])
+
 from harness import privileges, sanitizers
 from harness.budget import LONG, SANITIZED, SEED
 from suites import LONGEST, SUITES

@@ -12,8 +12,9 @@ from typing import NoReturn
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-# The tests import Debian's modules, which a version manager's Python doesn't see.
+# A release's tests were written for Debian's Python, Node and Go, and import Debian's modules.
 PYTHON = "/usr/bin/python3" if os.path.exists("/usr/bin/python3") else sys.executable
+DEBIAN_FIRST = f"/usr/bin:{os.environ['PATH']}"
 # unittest prints "FAIL: test (folder.file.Class.test)", or "ERROR: setUpClass (folder.file.Class)".
 FAILURE = re.compile(r"^(?:FAIL|ERROR): (\w+) \((?:[a-z_]+\.)+?(\w+)\.([A-Z]\w*)", re.M)
 TEST = r"\w+\.py::(test\w+|tearDownClass)"
@@ -146,7 +147,7 @@ def run_tests(place: pathlib.Path, binary: str, arguments: list[str]) -> str:
     with subprocess.Popen(
         [PYTHON, "tests/black_box/run.py", *arguments],
         cwd=place,
-        env=os.environ | {"KEYLEDGER_BINARY": os.path.abspath(binary)},
+        env=os.environ | {"KEYLEDGER_BINARY": os.path.abspath(binary), "PATH": DEBIAN_FIRST},
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,

@@ -5,21 +5,20 @@
 source tools/common.sh
 export UBSAN_OPTIONS=print_stacktrace=1
 
-# A Python that a version manager has put first on the PATH is often built without optimization, starts
-# through a slow script, and doesn't see Debian's modules.
-PATH=$root/tests/runner/bin:$PATH
+# tools/runtime fills these: Python's before the runner starts, and the others in the steps that fetch tools.
+PATH=$root/build/runtimes/python:$root/build/runtimes/node:$root/build/runtimes/java:$PATH
 
 make_preset() { configure "$1" && build "$1" "$2"; }
 
 fetch_tools() {
-    tools/gateways/fetch && tools/python-tools lint && tools/python-tools browser &&
+    tools/runtime node && tools/gateways/fetch && tools/python-tools lint && tools/python-tools browser &&
         tools/conda-tools store && tools/python-tools mkdocs && tests/providers/install oidc-provider &&
         tools/python-tools client-python && tests/released/library_api --tools
 }
 
 # The tests would do this themselves, but within their step's time limit.
 fetch_long_tools() {
-    tests/collector/build && tests/witnesses/build && tests/providers/install keycloak &&
+    tools/runtime java && tests/collector/build && tests/witnesses/build && tests/providers/install keycloak &&
         tools/conda-tools kube-api && tools/conda-tools minio && tools/python-tools clients
 }
 
@@ -28,6 +27,7 @@ fetch_long_tools() {
 unit_tests() {
     local preset=$1 status=0
     shift
+    use_toolchain || return
     ctest --preset "$preset" --parallel $((2 * jobs)) --timeout 0 "$@" || status=$?
     awk '/^[0-9]+\/[0-9]+ Test: / { good = 0; bad = 0 }
         /^All tests passed \(/ { for (i = 2; i <= NF; i++) if ($i == "test") good = $(i - 1) }

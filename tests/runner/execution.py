@@ -1,6 +1,7 @@
 """Runs steps in the order of their needs, and writes a log for each."""
 
 import contextlib
+import ctypes
 import dataclasses
 import os
 import pathlib
@@ -15,6 +16,9 @@ from collections.abc import Callable, Sequence
 from journal import Result
 
 KILL_AFTER_SECONDS = 10
+# A Python that was built for an old kernel, like conda-forge's, has no functions for these system
+# calls. Their numbers are the same on amd64 and arm64.
+PIDFD_SEND_SIGNAL, PIDFD_OPEN = 424, 434
 TOTALS = re.compile(r"(\d+) passed, (\d+) failed")
 # A failed test of unittest with its error, a skipped one, or a failed test of ctest.
 NOTABLE = re.compile(
@@ -56,20 +60,27 @@ def descendants(pid: int) -> list[int]:
     return [each for child in children for each in (child, *descendants(child))]
 
 
+def system_call(*arguments: int) -> int:
+    result: int = ctypes.CDLL(None, use_errno=True).syscall(*map(ctypes.c_long, arguments))
+    if result < 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    return result
+
+
 def end_tree(root: int) -> None:
     """Asks a process and its descendants to end, and kills those that are left after a while."""
     handles = []  # Unlike an id, a handle never comes to mean another process.
     for pid in (root, *descendants(root)):
         with contextlib.suppress(ProcessLookupError):
-            handles.append(os.pidfd_open(pid))
+            handles.append(system_call(PIDFD_OPEN, pid, 0))
     deadline = time.monotonic() + KILL_AFTER_SECONDS
     for handle in handles:
         with contextlib.suppress(OSError):
-            signal.pidfd_send_signal(handle, signal.SIGTERM)
+            system_call(PIDFD_SEND_SIGNAL, handle, signal.SIGTERM, 0, 0)
     for handle in handles:
         select.select([handle], [], [], max(0, deadline - time.monotonic()))
         with contextlib.suppress(OSError):
-            signal.pidfd_send_signal(handle, signal.SIGKILL)
+            system_call(PIDFD_SEND_SIGNAL, handle, signal.SIGKILL, 0, 0)
         os.close(handle)
 
 

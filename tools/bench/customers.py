@@ -70,7 +70,8 @@ def make_customers(
 ) -> list[Customer]:
     """Creates the plan too. Without one, a customer has just a key."""
     if plan is None:
-        return list(map(Customer, *create_keys(server, (key_body(n, **key) for n in range(count)))))
+        made = create_keys(server, (key_body(n, **key) for n in range(count)))
+        return list(map(Customer, *made, strict=True))
     with Connection(server.port, server.root_token) as root:
         if plan.is_named:
             root.ask("PATCH", HOME, {"meters": {METER: {"scopes": [METERED_SCOPE]}}})
@@ -80,14 +81,14 @@ def make_customers(
         puts = (("PUT", f"{HOME}/customers/{owner}", {"plan": plan.slug}) for owner in owners)
         list(send_all(server, puts))
         made = create_keys(server, (key_body(n, owner=o, **key) for n, o in enumerate(owners)))
-        return list(map(Customer, *made, owners, [plan] * count))
+        return list(map(Customer, *made, owners, [plan] * count, strict=True))
     shared = {"environment": "live", "plan": plan.slug}
     bodies = (shared | {"name": f"customer {number}"} for number in range(count))
     accounts = [json.loads(made)["id"] for made in create_all(server, f"{HOME}/accounts", bodies)]
     tokens, ids = create_keys(
         server, (key_body(n, account=a, **key) for n, a in enumerate(accounts))
     )
-    return list(map(Customer, tokens, ids, accounts, [plan] * count))
+    return list(map(Customer, tokens, ids, accounts, [plan] * count, strict=True))
 
 
 def charged_units(server: Keyledger, kind: str = "accounts") -> dict[str, int]:

@@ -28,10 +28,10 @@ class Struct(NamedTuple):
     numbers: tuple[int, ...]
     pointers: range
 
-    def child(self, number: int) -> "Struct":
+    def child(self, number: int) -> Struct:
         return Struct(self.event, *self.event.message.struct(self.pointers, number))
 
-    def rows(self, number: int) -> list["Struct"]:
+    def rows(self, number: int) -> list[Struct]:
         return [Struct(self.event, *row) for row in self.event.message.rows(self.pointers, number)]
 
     def word(self, number: int) -> Place:

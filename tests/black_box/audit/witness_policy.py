@@ -30,7 +30,7 @@ class Policy:
                 self.quorum = words[0]
 
     @classmethod
-    def of(cls, client: Client) -> "Policy":
+    def of(cls, client: Client) -> Policy:
         return cls(client.get("/v1/ledger/policy").body.decode())
 
     def accepts(self, note: str) -> bool:

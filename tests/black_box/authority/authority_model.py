@@ -38,10 +38,10 @@ class Caller:
     token: str | None = None
     key: str | None = None  # a portal session has none
     hint: str | None = None
-    origin: "Step | None" = None
+    origin: Step | None = None
     told: set = dataclasses.field(default_factory=set)  # IDs and marks in its responses
     # Only for what was opened:
-    opener: "Caller | None" = None
+    opener: Caller | None = None
     admin_revision: int = 0
     stated_end: float = math.inf
     scopes: tuple = ()  # only for a derived token

@@ -135,7 +135,7 @@ def random_checks(payer: Payer, choice: random.Random) -> list[Check]:
 class Twin:
     """One workspace's copy of the payers, and what its checks were told."""
 
-    def __init__(self, case: "Parity", slug: str, payers: list[Payer]) -> None:
+    def __init__(self, case: Parity, slug: str, payers: list[Payer]) -> None:
         self.case, self.slug, self.payers = case, slug, payers
         self.path = f"/v1/workspaces/{slug}"
         self.keys, self.names = {}, {slug: "the workspace"}

@@ -9,7 +9,7 @@ hang-up cancels it, as in a proxy.
 import shutil
 import sys
 
-from harness.program import ROOT
+from harness.program import ROOT, runtime
 
 from clients.client_driver import run
 
@@ -34,7 +34,8 @@ def node_command(scratch):
     else:
         names = [line for line in wanted.read_text().splitlines() if line and line[0] != "#"]
         run("npm", "install", "--no-audit", "--ignore-scripts", "--prefix", place, *names)
-    return ["node", "--liftoff-only", shutil.copy(SOURCES / "app.mjs", place / "app")]
+    app = shutil.copy(SOURCES / "app.mjs", place / "app")
+    return [runtime("node") / "node", "--liftoff-only", app]
 
 
 def python_command(scratch):
@@ -52,9 +53,7 @@ def go_command(scratch):
     place.mkdir()
     shutil.copy(SOURCES / "app.go", place)
     (place / "go.mod").write_text(
-        f'module app\ngo 1.19\nrequire {module} v0.0.0\nreplace {module} => "{LIBRARIES / "go"}"\n'
+        f'module app\ngo 1.27\nrequire {module} v0.0.0\nreplace {module} => "{LIBRARIES / "go"}"\n'
     )
-    go = shutil.which("go", path="/usr/bin") or "go"
-    offline = {"GOFLAGS": "-buildvcs=false", "GOPROXY": "off", "GOTOOLCHAIN": "local", "GOROOT": ""}
-    run(go, "build", "-o", "app", cwd=place, environment=offline)
+    run(ROOT / "tools" / "run-go", "build", "-buildvcs=false", "-o", "app", cwd=place)
     return [place / "app"]

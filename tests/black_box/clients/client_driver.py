@@ -48,6 +48,11 @@ def repository_of(folder, place):
     return place
 
 
+def debians(program):
+    """On other systems it is the one in PATH."""
+    return shutil.which(program, path="/usr/bin") or program
+
+
 def code_blocks(readme, language):
     return re.findall(rf"^```{language}(?: [^\n]*)?\n(.*?)^```$", readme.read_text(), re.M | re.S)
 

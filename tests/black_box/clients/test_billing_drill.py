@@ -36,7 +36,8 @@ def table_of(columns):
     rows = [[name, *(str(column[name]) for column in columns)] for name in columns[0]]
     widths = [max(map(len, cells)) for cells in zip(*rows, strict=True)]
     return "".join(
-        "  ".join([row[0].ljust(widths[0]), *map(str.rjust, row[1:], widths[1:])]) + "\n"
+        "  ".join([row[0].ljust(widths[0]), *map(str.rjust, row[1:], widths[1:], strict=True)])
+        + "\n"
         for row in rows
     )
 

@@ -5,7 +5,6 @@ test_client_python.py checks that its generated types are current.
 
 import functools
 import pathlib
-import shutil
 import tempfile
 import unittest
 
@@ -14,7 +13,7 @@ from harness.cases import LedgerCase
 from harness.program import ROOT
 
 from clients import client_cases
-from clients.client_driver import Driver, code_blocks, repository_of, run
+from clients.client_driver import Driver, code_blocks, debians, repository_of, run
 from clients.client_lease_cases import LeaseCases
 from clients.client_life_cases import LifeCases, ShutdownCases
 from clients.client_stack_cases import StackClientCases
@@ -23,8 +22,8 @@ from clients.client_transport_cases import TransportCases
 FOLDER = "tools/clients/go"
 HOST = "keyledger.example"
 MODULE = f"{HOST}/keyledger"
-# Debian's Go is the oldest that the library supports.
-GO = shutil.which("go", path="/usr/bin") or "go"
+GO = ROOT / "tools" / "run-go"
+DRIVER = ROOT / "tests" / "black_box" / "clients" / "drivers" / "driver.go"
 MANUAL_PROGRAM = """package main
 
 import ("fmt"; "net"; "net/http"; "keyledger.example/keyledger")
@@ -64,9 +63,10 @@ def setUpModule():
     directory = tempfile.TemporaryDirectory(prefix="keyledger-client-go-")
     unittest.addModuleCleanup(directory.cleanup)
     scratch = pathlib.Path(directory.name)
+    run(GO, "version")  # may fetch Go, which the tests' own GOPROXY wouldn't allow
 
 
-def go(source, *arguments, **environment):
+def go(source, *arguments, program=GO, **environment):
     """Runs go in the application that uses `source`, with a module cache of its own."""
     isolated = {
         "GOMODCACHE": str(scratch / f"{source}-modules"),
@@ -76,7 +76,7 @@ def go(source, *arguments, **environment):
         "GOTOOLCHAIN": "local",
         "GOROOT": "",
     }
-    return run(GO, *arguments, cwd=scratch / source, environment=isolated | environment)
+    return run(program, *arguments, cwd=scratch / source, environment=isolated | environment)
 
 
 @functools.cache
@@ -122,8 +122,7 @@ class Go(
     @classmethod
     @functools.cache
     def driver_command(cls):
-        code = (ROOT / "tests" / "black_box" / "clients" / "drivers" / "driver.go").read_text()
-        return [build("package", "driver", code)]
+        return [build("package", "driver", DRIVER.read_text())]
 
     def run_example(self, source, code, environment):
         return run(build(source, "example", code), environment=environment)
@@ -165,6 +164,27 @@ class GoLife(LifeCases, ShutdownCases, LedgerCase):
     adds_applications = Go.adds_applications
     driver_command = Go.driver_command
     hang_up_cancels = Go.hang_up_cancels
+
+
+class DebiansGo(ShutdownCases, LedgerCase):
+    """Debian 12's Go is the oldest that the library supports."""
+
+    adds_applications = Go.adds_applications
+    hang_up_cancels = Go.hang_up_cancels
+
+    @classmethod
+    @functools.cache
+    def driver_command(cls):
+        (scratch / "oldest").mkdir()
+        (scratch / "oldest" / "driver.go").write_text(DRIVER.read_text())
+        (scratch / "oldest" / "go.mod").write_text(
+            f'module app\ngo 1.19\nrequire {MODULE} v0.0.0\nreplace {MODULE} => "{ROOT / FOLDER}"\n'
+        )
+        go("oldest", "build", "-o", "driver", program=debians("go"))
+        return [scratch / "oldest" / "driver"]
+
+    def test_the_librarys_own_tests_pass(self):
+        self.assertRegex(go("oldest", "test", "-count=1", MODULE, program=debians("go")), r"^ok\s")
 
 
 class GoLeases(LeaseCases, LedgerCase):

@@ -18,7 +18,7 @@ from harness.program import ROOT, START_SECONDS, eventually
 from clients import client_cases
 from clients.client_batch_cases import BatchCases
 from clients.client_customer_cases import UnsetCursorCases
-from clients.client_driver import repository_of, run
+from clients.client_driver import debians, repository_of, run
 from clients.client_lease_cases import LeaseCases
 from clients.client_life_cases import LifeCases, ShutdownCases
 from clients.client_stack_cases import StackCases, StackClientCases
@@ -238,6 +238,15 @@ class Python(
                 "outside": {"/0": [first.id, "/0"], "/1": [second.id, "/1"]},
             },
         )
+
+
+class DebiansPython(ShutdownCases, LedgerCase):
+    """Debian 12's Python is the oldest that the library supports."""
+
+    @classmethod
+    def driver_command(cls):
+        python = ["env", f"PYTHONPATH={ROOT / FOLDER}", debians("python3"), "-B"]
+        return [*python, DRIVERS / "driver.py", "wsgi"]
 
 
 class PythonLeases(LeaseCases, LedgerCase):

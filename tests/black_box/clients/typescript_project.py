@@ -9,7 +9,7 @@ import shutil
 import tempfile
 import unittest.mock
 
-from harness.program import ROOT
+from harness.program import ROOT, runtime
 
 from clients.client_driver import code_blocks, run
 
@@ -28,6 +28,7 @@ def set_up_node():
     # Nothing else is downloaded, and Node parses these certificates at each start, for 0.25 s.
     unittest.enterModuleContext(unittest.mock.patch.dict(os.environ))
     os.environ.pop("NODE_EXTRA_CA_CERTS", None)
+    os.environ["PATH"] = f"{runtime('node')}:{os.environ['PATH']}"
 
 
 def scratch():

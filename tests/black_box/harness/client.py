@@ -16,8 +16,10 @@ HEADERS_MAX, LINE_BYTES_MAX = 100, 65536  # as in http.client
 parse_any_headers = http.client.parse_headers
 
 
-def parse_headers(stream, _class=http.client.HTTPMessage):
+def parse_headers(stream, _class=http.client.HTTPMessage, *, _max_headers=None):
     """Python reads headers with its slow parser for mail. This leaves it only the odd ones."""
+    if _max_headers is not None:
+        return parse_any_headers(stream, _class, _max_headers=_max_headers)
     lines = [stream.readline(LINE_BYTES_MAX + 1)]
     while lines[-1] not in (b"\r\n", b"\n", b"") and len(lines) <= HEADERS_MAX:
         lines.append(stream.readline(LINE_BYTES_MAX + 1))

@@ -45,7 +45,7 @@ class ObjectStore:
 
     @classmethod
     @functools.cache
-    def shared(cls) -> "ObjectStore":
+    def shared(cls) -> ObjectStore:
         return cls()
 
     def __init__(self) -> None:
@@ -93,7 +93,7 @@ class ObjectStore:
         environment["WEED_MASTER_VOLUME_GROWTH_COPY_1"] = "1"  # volumes for each new bucket
         return Child(arguments, folder / "log", environment, binary=weed, cwd=folder)
 
-    def with_new_bucket(self, lockable: bool = False) -> "ObjectStore":
+    def with_new_bucket(self, lockable: bool = False) -> ObjectStore:
         """For tests that change a bucket's configuration."""
         other = copy.copy(self)
         other.name = f"{BUCKET}-{secrets.token_hex(4)}"
@@ -101,7 +101,7 @@ class ObjectStore:
         other.ask("PUT", "", extra=extra).success()
         return other
 
-    def bucket(self, case: unittest.TestCase, prefix: str = "ledger") -> "Bucket":
+    def bucket(self, case: unittest.TestCase, prefix: str = "ledger") -> Bucket:
         """Returns a fresh prefix behind a proxy of its own, which ends with the test."""
         bucket = Bucket(self, f"{secrets.token_hex(4)}/{prefix}/")
         case.addCleanup(bucket.close)

@@ -55,6 +55,12 @@ def tool(name, package):
     return found
 
 
+def runtime(name):
+    """The folder of tools/runtime, which fetches Node or Java where the installed one is too old."""
+    found = subprocess.check_output([ROOT / "tools" / "runtime", name], text=True)
+    return pathlib.Path(found.removesuffix("\n"))
+
+
 def free_port(count=1):
     """A port that nobody has now, for a server whose port others are told before it starts.
 

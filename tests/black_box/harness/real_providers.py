@@ -18,7 +18,7 @@ from harness.identity_provider import (
     finish_body,
     start_sign_in,
 )
-from harness.program import ROOT, Child, HarnessError, tool
+from harness.program import ROOT, Child, HarnessError, runtime, tool
 
 SOURCES = ROOT / "tests" / "providers"
 
@@ -70,7 +70,7 @@ class OidcProvider:
         self.secret_file.write_text("a+secret/with:100%=")
         self.serve_flags = [*SERVE_FLAGS, "--identity-client-secret-file", self.secret_file]
         arguments = [SOURCES / "oidc_provider.mjs", modules, redirect_uri, self.secret_file]
-        self.child = Child(arguments, log, binary=modules / "node_modules/node/bin/node")
+        self.child = Child(arguments, log, binary=runtime("node") / "node")
         line = self.child.wait_for_line(re.compile(r"^issuer (\S+)"), 60 * PATIENCE)
         if not line:
             said = log.read_text()

@@ -48,7 +48,7 @@ def attempt(client, path, body, headers=()):
     """The answer's JSON, or None if it is unknown whether the request took effect."""
     try:
         answer = client.post(path, body, headers=headers)
-    except (OSError, http.client.HTTPException):
+    except OSError, http.client.HTTPException:
         answer = None
     if answer and answer.status != 503:
         assert answer.status == 200, answer

@@ -137,7 +137,7 @@ class Machine(Server):
         try:
             with contextlib.closing(Client(self.host, self.port)) as client:
                 return str(client.post("/v1/verify", {"token": token}).json["code"])
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return "unavailable"
 
     def call(self, method: str, path: str, body: object = None) -> Any:

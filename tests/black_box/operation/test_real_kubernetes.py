@@ -156,7 +156,7 @@ class Controllers(unittest.TestCase):
             path = pod["spec"]["containers"][0]["readinessProbe"]["httpGet"]["path"]
             return bool(node.is_running()) and node.client().get(path).status == 200
 
-        self.set_ready(*map(passes, get("pods")["items"], nodes))
+        self.set_ready(*map(passes, get("pods")["items"], nodes, strict=False))
 
     def in_service(self):
         slices = get("endpointslices -l kubernetes.io/service-name=keys")["items"]

@@ -61,7 +61,7 @@ class Steps(TreeCase):
         (self.root / "tests/runner/commands.sh").write_text(COMMANDS)
         (self.root / "tests/runner/steps.py").write_text(f"THIRD = {third!r}\n{STEPS}")
         (self.root / "tools").mkdir()
-        for name in ("tools/test", "tools/common.sh"):
+        for name in ("tools/test", "tools/common.sh", "tools/runtime", ".python-version"):
             shutil.copy(ROOT / name, self.root / name)
         self.git("init")
         self.commit()

@@ -182,5 +182,5 @@ class Traffic:
                 root.socket.settimeout(PATIENCE_SECONDS)
                 fields = f"Idempotency-Key: {idempotency_key}\r\n"
                 return dict(json.loads(root.ask("POST", path, body, wanted, fields)))
-        except (OSError, Failure):
+        except OSError, Failure:
             return None

@@ -67,7 +67,7 @@ class Edge(Keyledger):
         flags += ["--upstream-key", group.verifier_key]
         super().__init__(directory, core, flags)
 
-    def __enter__(self) -> "Edge":
+    def __enter__(self) -> Edge:
         self.start()
         return self
 

@@ -32,7 +32,7 @@ class Route:
 class End(asyncio.BufferedProtocol):
     """One of a connection's two sockets. Its bytes reach the other half a round trip later."""
 
-    other: "End"
+    other: End
 
     def __init__(self, route: Route, port: int) -> None:
         self.route, self.port = route, port

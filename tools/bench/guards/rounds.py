@@ -102,11 +102,11 @@ class Requests:
         self.app, self.tokens, self.connections, self.store = app, tokens, connections, store
         self.path = "/leads" if store else "/open"
 
-    def with_headers_alone(self) -> "Requests":
+    def with_headers_alone(self) -> Requests:
         self.path = "/headers"
         return self
 
-    def probe(self, has_quota: bool = False, greeting: bytes = b"hello") -> "Requests":
+    def probe(self, has_quota: bool = False, greeting: bytes = b"hello") -> Requests:
         """Looks at whole responses. wrk only fails on a status of 400 or more."""
         with self.tokens.open() as tokens, Connection(self.app.port) as connection:
             key = f"X-Api-Key: {tokens.readline().strip()}\r\n"

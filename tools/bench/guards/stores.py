@@ -54,7 +54,7 @@ class InKeyledger:
         with Connection(server.port, server.root_token) as root:
             make_workspace(root, rate_limit=None)
 
-    def with_caller(self) -> "InKeyledger":
+    def with_caller(self) -> InKeyledger:
         """The same store, for an application with the tutorial's kind of key."""
         resource = {"kind": "workspace", "id": WORKSPACE}
         key = {"name": "a", "environment": "admin", "scopes": ["keys:check"], "resource": resource}

@@ -9,11 +9,10 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import IO, TypeVar
+from typing import IO
 
 from recording.operations import ExampleError
 
-T = TypeVar("T")
 Command = Sequence[str | Path]
 
 # It only ends a recording that hangs. Nothing else depends on how long a step takes.
@@ -21,7 +20,7 @@ PATIENCE_SECONDS = 600
 POLL_SECONDS = 0.02
 
 
-def wait_until(what: str, condition: Callable[[], T | None]) -> T:
+def wait_until[T](what: str, condition: Callable[[], T | None]) -> T:
     deadline = time.monotonic() + PATIENCE_SECONDS
     while not (result := condition()):
         if time.monotonic() > deadline:

@@ -414,7 +414,8 @@ test("the import and a client need no global but URL beyond the language's own",
 });
 
 test("fake timers hold up no check", async (context) => {
-  const { checkAll, routes } = await offered(context);
+  // Node's own fetch waits for the fake setImmediate before it uses a connection again.
+  const { checkAll, routes } = await offered(context, WAYS.nodeFetch);
   context.mock.timers.enable({ apis: ["setImmediate"] });
   await checkAll("a", "b");
   assert.deepEqual(routes(), [BATCH]);
