@@ -304,6 +304,8 @@ test("an exception is passed on and refunded; an upgrade without a response isn'
   const options = { workspace, refundOn: () => true }, thrown = { own: true };
   const handler = () => Promise.reject(thrown);
   const hono = new Hono().use(honoGuard(client, options)).get("/", handler);
+  // Hono would otherwise turn it into a response before the guard sees it.
+  hono.onError((error) => Promise.reject(error.cause));
   for (const app of [guard(client, options, handler), hono.fetch]) {
     await assert.rejects(async () => app(requestTo()), (error) => error === thrown);
   }
