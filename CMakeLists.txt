@@ -1,7 +1,10 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 # The version of everything. `tools/release --sync` copies it to the API description, the libraries and the chart.
 project(keyledger VERSION 0.5.0 LANGUAGES C CXX)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are none, and the scan would preprocess each batch twice.
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(CMAKE_UNITY_BUILD "Compile the files of a target in batches" ON)
@@ -17,6 +20,8 @@ set(KEYLEDGER_TEST_OPTIONS "" CACHE STRING "More options for the compiler in the
 set(KEYLEDGER_TOOLS_OPTIONS "" CACHE STRING
     "More options for the compiler in tools, where no time is spent but its own")
 
+include(tools/standard_library.cmake)
+
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 find_package(OpenSSL 3.0 REQUIRED)
@@ -24,6 +29,10 @@ find_package(ZLIB REQUIRED)
 # Without a version: these two say that they are compatible with their own major version alone.
 find_package(RocksDB CONFIG REQUIRED)
 find_package(CapnProto CONFIG REQUIRED)
+if(CapnProto_VERSION VERSION_LESS 0.10)
+    target_compile_options(CapnProto::capnp INTERFACE
+        "SHELL:-include ${PROJECT_SOURCE_DIR}/ledger/stored/capnp_prelude.hpp")
+endif()
 find_package(spdlog CONFIG REQUIRED)
 find_package(simdjson CONFIG REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED)
@@ -31,6 +40,8 @@ find_package(tomlplusplus CONFIG REQUIRED)
 find_package(CLI11 CONFIG REQUIRED)
 find_package(pugixml CONFIG REQUIRED)
 find_package(absl CONFIG REQUIRED)
+# Debian 12's Abseil includes <ciso646>, which warns that it has left the standard.
+target_compile_options(absl::time INTERFACE -Wno-cpp)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(password_hashes REQUIRED IMPORTED_TARGET libargon2 libxcrypt)
@@ -47,13 +58,12 @@ set(batch_warnings
     "$<IF:$<COMPILE_LANG_AND_ID:CXX,GNU>,-Wno-shadow;-Wshadow=local;-Wno-subobject-linkage,-Wno-shadow>")
 
 # What every target of this project is held to; nothing below repeats it. Asserts stay on: no preset
-# defines NDEBUG. The -Wno flags silence warnings that GCC gives falsely under optimisation, the last one
-# from GCC 13 on, and one about fences inside Asio.
+# defines NDEBUG. The -Wno flags silence warnings that GCC gives falsely under optimisation, and one about
+# fences inside Asio.
 add_library(project_options INTERFACE)
-target_compile_features(project_options INTERFACE cxx_std_20)
 target_compile_options(project_options INTERFACE -Wall -Wextra -Wpedantic -Wconversion -Wshadow
     $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-restrict;-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-tsan>
-    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,13>>:-Wno-maybe-uninitialized>
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
     "$<$<BOOL:${CMAKE_UNITY_BUILD}>:${batch_warnings}>")
 target_include_directories(project_options INTERFACE ${PROJECT_SOURCE_DIR})
 # A batch includes its files by absolute paths. With `__FILE__` relative, ccache still finds it in another

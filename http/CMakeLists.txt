@@ -1,9 +1,5 @@
 # The doors: HTTP in, commands and questions out.
 
-# GCC 12 at -O2 inlines Asio's operator new for coroutines, not its operator delete, and takes them for a
-# pair that does not match.
-add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-
 # From bytes to requests and from answers to bytes, without a socket.
 add_library(http_messages STATIC
     wire/body_buffer.cpp

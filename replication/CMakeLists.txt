@@ -2,9 +2,11 @@
 
 # The compiled halves of Asio and Beast, once for all; the definitions must reach every user.
 add_library(boost_net STATIC net/asio.cpp net/asio_ssl.cpp net/beast.cpp)
-target_compile_features(boost_net PUBLIC cxx_std_20)
 target_compile_definitions(boost_net PUBLIC BOOST_ASIO_SEPARATE_COMPILATION
     BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED BOOST_ALL_NO_LIB)
+# GCC at -O2 inlines Asio's operator new for coroutines, not its operator delete, and takes them for a
+# pair that does not match.
+target_compile_options(boost_net INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 target_link_libraries(boost_net PUBLIC Boost::headers OpenSSL::SSL Threads::Threads)
 
 add_subdirectory(raft/engine)

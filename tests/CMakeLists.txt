@@ -255,8 +255,6 @@ if(KEYLEDGER_TESTS)
         support/net/running_server.cpp)
     target_link_libraries(http_transport_tests PRIVATE
         http_transport spdlog::spdlog Catch2::Catch2WithMain)
-    target_compile_options(http_transport_tests PRIVATE
-        $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
     add_test_files(http_transport_tests threaded)
 
     add_executable(http_tests
@@ -313,8 +311,6 @@ if(KEYLEDGER_TESTS)
         support/net/test_node.cpp)
     target_link_libraries(http_cluster_tests
         PRIVATE test_support http spdlog::spdlog Catch2::Catch2WithMain)
-    target_compile_options(http_cluster_tests PRIVATE
-        $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
     add_test_files(http_cluster_tests threaded whole_program)
 
     # Histories are made by the sequencer's own batches, so these link more than what they test.

@@ -2,7 +2,7 @@
 #
 # esbuild renames a property everywhere, so a name is shortened only if the sources in WEB use it
 # in no other way than `text.name`.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(camel_case "[a-z][a-z0-9]*[A-Z][A-Za-z0-9]*")
 set(texts_file ${WEB}/text/texts.ts)

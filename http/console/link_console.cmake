@@ -3,7 +3,7 @@
 # Inline scripts can't import each other, so the first puts what the second imports in a global
 # array, and the second copies it into constants. esbuild's own conversion makes each use a property
 # access, which costs 2 KB after compression.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(list_of_names "{([A-Za-z0-9_$, ]+)}")
 

@@ -16,7 +16,7 @@ enum class MemberForm : std::uint8_t { text, json, time, list, rate, quota, reso
 
 template <class Row>
 constexpr MemberForm member_form(const Row& field) {
-    using Value = typename Row::Value;  // NOLINT(readability-redundant-typename): for Clang 14
+    using Value = Row::Value;
     if constexpr (std::is_same_v<Value, std::string> ||
                   std::is_same_v<Value, std::optional<KeyId>>) {
         return field.is_json ? MemberForm::json : MemberForm::text;

@@ -14,7 +14,6 @@ using RequestTest = bool (*)(const Request&);
 // There is no default rule, so a route can't be left open by omission. Rules don't look at the key
 // or workspace in the path: Route::admits does.
 class AccessRule {
-    // Clang 14 needs this definition before its constexpr callers.
     template <class Value>
     constexpr AccessRule with(Value AccessRule::*member, Value value) const {
         AccessRule rule = *this;

@@ -34,7 +34,7 @@ public:
 }}  // namespace keyledger::ledger
 
 // Unwraps a Result, or returns its error from the enclosing function.
-// Plain functions only: GCC 12 cannot compile a co_await inside it.
+// Plain functions only: a coroutine cannot use `return`.
 #define TRY(expression)                                      \
     __extension__({                                          \
         auto try_result = (expression);                      \

@@ -2,7 +2,7 @@
 // A value that one thread replaces now and then while others read it: each reader keeps what it was
 // given. For what is asked seldom; what every check reads is reclaimed without a lock instead.
 //
-// std::atomic<std::shared_ptr> promises as much, but in GCC 12 a reader lets go of its lock in an
+// std::atomic<std::shared_ptr> promises as much, but in GCC 16 a reader lets go of its lock in an
 // order that another processor may see before the read.
 
 #include <memory>

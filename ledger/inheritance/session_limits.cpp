@@ -96,9 +96,11 @@ OwnerBounds session_after_downgrades(const KeyRecords& records, const Plans& pla
         bool is_newer =
             !changes || (key.created_seq >= opened.seq && key.created_at >= opened.time);
         bool has_left = !changes;
-        for (const PastChange& change : changes.value_or(PastChanges())) {
-            is_newer = is_newer || (change.fact.changed & limit_settings) != 0;
-            has_left = has_left || change.fact.before.account == session.account;
+        if (changes) {
+            for (const PastChange& change : *changes) {
+                is_newer = is_newer || (change.fact.changed & limit_settings) != 0;
+                has_left = has_left || change.fact.before.account == session.account;
+            }
         }
         if (is_newer) lower_session_limits(session, key, plans);
         if (has_left && session.account) lower_session_account(records, plans, session, key);

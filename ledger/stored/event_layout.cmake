@@ -2,7 +2,7 @@
 # The offsets are those that the schema compiler CAPNP prints. A line that this script doesn't
 # understand, such as a default value, fails the build.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 execute_process(COMMAND ${CAPNP} compile -ocapnp ${SCHEMA}
     OUTPUT_VARIABLE listing COMMAND_ERROR_IS_FATAL ANY)

@@ -155,7 +155,7 @@ def full_steps(suite: str) -> list[Step]:
 
 def long_steps() -> list[Step]:
     def analyzer(name: str, folders: str, patterns: str = "") -> Step:
-        command = f"tools/tidy --analyze {folders}"
+        command = f"use_toolchain && tools/tidy --analyze {folders}"
         step = check(f"analyzer-{name}", f"the static analyzer in {folders}", command)
         return of_patterns(patterns, step)
 

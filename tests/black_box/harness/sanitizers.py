@@ -20,10 +20,10 @@ FRAME = re.compile(r"\[(/.+)\+(0x[0-9a-f]+)\]")
 def symbolized(report):
     """Adds functions and lines to the addresses in a report."""
     frames = list(dict.fromkeys(FRAME.findall(report)))
-    if not frames or not shutil.which("llvm-symbolizer"):
+    if not frames or not shutil.which("llvm-symbolizer-22"):
         return report
     places = subprocess.run(
-        ["llvm-symbolizer", "--pretty-print"],
+        ["llvm-symbolizer-22", "--pretty-print"],
         input="".join(f'"{module}" {offset}\n' for module, offset in frames),
         capture_output=True,
         text=True,

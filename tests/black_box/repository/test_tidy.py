@@ -7,10 +7,11 @@ from harness.program import ROOT, run_program
 
 from repository.tree import TreeCase
 
-PROJECT = """cmake_minimum_required(VERSION 3.25)
+PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(planted C CXX)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 foreach(name event_schema entry_schema passed_schema version_stamp)
     add_custom_target(${name})
 endforeach()
