@@ -110,7 +110,7 @@ def full_steps(suite: str) -> list[Step]:
     features = black_box(
         "black-box", "every feature, from outside", "release", f"{suite} -x repository/", *downloads
     )
-    repository = "black_box release repository/"
+    repository = "use_toolchain && black_box release repository/"
     library_api = check("library-api", "the libraries' signatures", "tests/released/library_api")
     library_tests = check(
         "library-tests",
