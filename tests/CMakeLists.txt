@@ -5,6 +5,8 @@ add_compile_options(-DCATCH_CONFIG_FAST_COMPILE ${unfuzzed} ${KEYLEDGER_TEST_OPT
 
 if(KEYLEDGER_TESTS)
     find_package(Catch2 2.13 CONFIG REQUIRED)
+    # Catch2's macros use __COUNTER__, which is not standard yet.
+    target_compile_options(Catch2::Catch2 INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
 
     # Registers each file *_test.cpp of a program as one test of ctest, `ledger/time_test` for example.
     # The tests of a file share a process: a sanitized program takes longer to start than most tests
