@@ -29,7 +29,7 @@ find_package(ZLIB REQUIRED)
 # Without a version: these two say that they are compatible with their own major version alone.
 find_package(RocksDB CONFIG REQUIRED)
 find_package(CapnProto CONFIG REQUIRED)
-if(CapnProto_VERSION VERSION_LESS 0.10)
+if(CapnProto_VERSION VERSION_LESS 1.0.1)
     target_compile_options(CapnProto::capnp INTERFACE
         "SHELL:-include ${PROJECT_SOURCE_DIR}/ledger/stored/capnp_prelude.hpp")
 endif()

@@ -2,8 +2,8 @@
 // The build includes this header first wherever Cap'n Proto is used, also in generated sources.
 //
 // Cap'n Proto 0.9 expects the compiler to reverse StringPtr's comparisons. The standard forbids
-// that where a class declares both == and != (P2468), so <capnp/blob.h> needs these two. Later
-// versions have their own, and the build then leaves this header out.
+// that where a class declares both == and != (P2468), so <capnp/blob.h> needs these two. Cap'n
+// Proto 1.0.1 has no such fault, and with it the build leaves this header out.
 
 #include <kj/string.h>
 

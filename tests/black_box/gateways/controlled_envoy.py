@@ -5,7 +5,8 @@ know fails the test. Unlike the recipes, they reach keyledger on loopback withou
 """
 
 import json
-import subprocess
+
+from harness.yaml_text import parse_yaml
 
 from gateways import gateways
 
@@ -14,7 +15,6 @@ RBAC = "envoy.filters.http.rbac"
 WEBSOCKETS = [{"upgrade_type": "websocket"}]
 # Istio's limit. That of Envoy Gateway is higher.
 LONG_REGEXES = {"name": "limits", "static_layer": {"re2.max_program_size.error_level": 32768}}
-YAML_TO_JSON = "import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin), sys.stdout)"
 
 
 def typed(kind, **fields):
@@ -85,10 +85,7 @@ class ControlledEnvoy(gateways.Envoy):
         raise NotImplementedError
 
     def read(self, name):
-        # Debian's python3-yaml is installed for Debian's Python, which may not be this one.
-        with open(self.directory / name) as file:
-            command = ["/usr/bin/python3", "-c", YAML_TO_JSON]
-            return json.loads(subprocess.check_output(command, stdin=file))
+        return parse_yaml((self.directory / name).read_text())
 
     def _copy_recipe(self):
         self.horneross = self.hostreach

@@ -4,8 +4,8 @@ import unittest
 from collections.abc import Iterator
 from typing import Any
 
-import yaml
 from harness.program import ROOT
+from harness.yaml_text import parse_yaml
 
 Node = dict[str, Any]
 
@@ -52,13 +52,13 @@ class Descriptions(unittest.TestCase):
     maxDiff = None
 
     def test_every_field_parameter_and_header_has_one(self) -> None:
-        api = yaml.load((ROOT / "http" / "openapi.yaml").read_text(), yaml.CSafeLoader)
+        api = parse_yaml((ROOT / "http" / "openapi.yaml").read_text())
         self.assertEqual(undescribed(api), [])
         for kind, name in FORMS:
             self.assertIn(name, api["components"][kind])
 
     def test_a_missing_one_is_found_wherever_it_is(self) -> None:
-        api = yaml.safe_load("""
+        api = parse_yaml("""
             paths:
               /a: {get: {parameters: [{name: limit}], responses: {200: {headers: {ETag: {}}}}}}
             components:

@@ -11,9 +11,9 @@ import tempfile
 import unittest
 import zipfile
 
-import yaml
 from clients.client_driver import INSTALL_SECONDS, run
 from harness.program import ROOT, run_program
+from harness.yaml_text import parse_yaml
 
 from repository.pages import blocks_of
 from repository.tree import TreeCase
@@ -259,7 +259,7 @@ class Workflows(unittest.TestCase):
         self.assertEqual(run(program, *workflows), "")
 
     def test_every_check_of_the_full_suite_gets_a_job(self):
-        workflow = yaml.safe_load((ROOT / ".github/workflows/test.yml").read_text())
+        workflow = parse_yaml((ROOT / ".github/workflows/test.yml").read_text())
         script = workflow["jobs"]["list"]["steps"][-1]["run"]
         output = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "output")
         environment = os.environ | {"GITHUB_OUTPUT": str(output)}
