@@ -8,8 +8,8 @@
 #include <kj/string.h>
 
 namespace kj {
-
+// clang-format off
 inline bool operator==(const char* left, const StringPtr& right) { return right.operator==(left); }
 inline bool operator!=(const char* left, const StringPtr& right) { return !right.operator==(left); }
-
+// clang-format on
 }  // namespace kj

@@ -17,7 +17,11 @@ std::string batch_of_empty_items(std::size_t count) {
 }
 
 VerifyItem faultless_item(std::string_view text) {
-    VerifyItem item{.body = "old", .idempotency_key = "old", .traceparent = "old"};
+    VerifyItem item{.body = "old",
+                    .idempotency_key = "old",
+                    .traceparent = "old",
+                    .paid = "old",
+                    .receipt = "old"};
     REQUIRE(read_verify_item(text, item).has_value());
     return item;
 }

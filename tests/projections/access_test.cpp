@@ -426,7 +426,7 @@ TEST_CASE("a new owner starts a row, which keeps the event of its grant") {
     history.commit({asked(create)});
     const std::uint64_t made = history.tables.applied();
     history.clock.advance(1h);
-    ChangeKey change{.key = key_id(1), .changed = bit_of(Setting::owner)};
+    ChangeKey change{.key = key_id(1), .changed = bit_of(Setting::owner), .settings = {}};
     change.settings.owner = "walter";
     history.commit({asked(change)});
     const std::uint64_t handed = history.tables.applied();

@@ -342,12 +342,14 @@ TEST_CASE("a node that has counted otherwise than a summary says deletes nothing
     Event event;
     event.envelope.seq = tables.next_seq();
     event.envelope.time = tables.ledger_time();
-    event.body = UsageSummarized{
-        .first = 0,
-        .next = 0,
-        .rows =
-            {{.key = key, .use = {.total = 1'000'000}, .leases = {}, .secrets = {}, .days = {}}},
-        .runs = {}};
+    event.body = UsageSummarized{.first = 0,
+                                 .next = 0,
+                                 .rows = {{.key = key,
+                                           .use = {.total = 1'000'000, .last_used_at = {}},
+                                           .leases = {},
+                                           .secrets = {},
+                                           .days = {}}},
+                                 .runs = {}};
     tables.apply(event, {});
     CHECK(tables.summary_mismatches() == 1);
     event.envelope.seq = tables.next_seq();
