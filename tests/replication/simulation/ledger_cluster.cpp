@@ -50,6 +50,14 @@ LedgerCluster::LedgerCluster(const LedgerClusterSettings& settings)
 
 LedgerCluster::~LedgerCluster() = default;
 
+LedgerCluster::Node& LedgerCluster::at(NodeId node) {
+    return nodes_.at(node);
+}
+
+const LedgerCluster::Node& LedgerCluster::at(NodeId node) const {
+    return nodes_.at(node);
+}
+
 void LedgerCluster::add_voters(std::uint64_t count) {
     voters_ = count;
     RaftSnapshot first{.index = 1, .term = 1, .members = {}};

@@ -119,8 +119,8 @@ private:
         Millis skew{0}, clock_off{0}, ticked_at{0};
     };
 
-    Node& at(NodeId node) { return nodes_.at(node); }
-    const Node& at(NodeId node) const { return nodes_.at(node); }
+    Node& at(NodeId node);
+    const Node& at(NodeId node) const;
     // The same, if the node is still up then.
     void after(Millis delay, const Node& node, std::function<void(Node&)> action);
     void make_log(Node& node) const;
