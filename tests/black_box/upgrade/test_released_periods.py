@@ -16,7 +16,9 @@ class OldAuditorAfterARestore(PeriodCase):
         self.act(key.id, "revoke")
         expected = {
             self.save("revocations"): 0,
-            self.save("inventory", "-o", "csv"): 0,
+            self.save("revocations", "-o", "csv"): 0,
+            # Its CSV has later columns, which the manual says that an old auditor rejects.
+            self.save("inventory"): 0,
             self.save("integrity"): 0,
             self.save("integrity", "--checkpoint", early): 0,
             self.save("unknown"): 1,
