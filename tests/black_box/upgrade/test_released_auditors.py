@@ -125,6 +125,22 @@ class MergedRows:
         ]
         self.assert_refuted(folder, "access.json", key, changes)
 
+    def test_a_limited_wildcard_backs_both_of_its_rows(self):
+        home = self.workspace()
+        base = f"/v1/workspaces/{home}"
+        self.expect(self.root.post(f"{base}/plans", {"slug": "small"}), 201)
+        key = self.key(home, plan="small", scopes=["a:r"]).id
+        self.expect(self.root.put(f"/v1/keys/{key}/scopes", {"scopes": ["a:*"]}))
+        # The release has a row for each scope that the key ever had, so the last change gets two.
+        for scopes in ([], ["a:r"]):
+            self.clock.move(60)
+            self.expect(self.root.patch(f"{base}/plans/small", {"scopes": scopes}))
+        self.clock.move(60)
+        folder = self.all_reports(self.release)
+        self.check(folder, self.source(), "--strict")
+        invented = [lambda rows, row: rows.append(row | {"scope": "*"})]
+        self.assert_refuted(folder, "access.json", key, invented)
+
     def test_its_folders_verify_and_forged_ones_do_not(self):
         world = RowWorld(self, SEED)
         world.play(budget(90, 400))

@@ -157,6 +157,9 @@ void ReportComparison::match(Row row, Rows& own, Rows& others) {
         const ReportCells& saved = &own == &only_saved_ ? row.cells : other->second.cells;
         const Row& right = &own == &only_saved_ ? other->second : row;
         if (differences(saved, right).empty() || is_excused_check(saved, right.cells)) {
+            const std::string held = cell_at(right.cells, "heldScope");
+            if (folder_.has_merged_rows && !held.empty())
+                held_scopes_[&own == &only_saved_ ? row.number : other->second.number] = held;
             others.erase(other);
             return;
         }
@@ -356,8 +359,10 @@ void ReportComparison::settle_merged_rows() {
     SavedReport again(folder_.path + "/" + file_);
     for (std::uint64_t number = 1; auto row = again.next_row(); ++number) {
         const auto subject = subjects.find(subject_of_row(*row));
-        if (subject != subjects.end() && !unmatched.contains(number))
-            subject->second.matched.push_back({number, *row});
+        if (subject == subjects.end() || unmatched.contains(number)) continue;
+        if (const auto held = held_scopes_.find(number); held != held_scopes_.end())
+            (*row)["heldScope"] = held->second;
+        subject->second.matched.push_back({number, *row});
     }
     const auto as_of = parse_rfc3339(cell_at(recomputed_.head, "asOf.time")).value_or(Timestamp{});
     for (const auto& [name, subject] : subjects) {

@@ -87,6 +87,9 @@ private:
     std::uint64_t saved_count_ = 0;
     std::uint64_t merged_count_ = 0, excused_count_ = 0;  // saved and true rows without a match
     Rows only_saved_, only_recomputed_;
+    // The true `heldScope` of each saved row that matched, by the row's number. A merged report
+    // doesn't have that cell, but its other rows of the key can rest on the wildcard.
+    std::map<std::uint64_t, std::string> held_scopes_;
     std::set<std::string> unchecked_, absent_, present_;  // names of cells
 };
 
