@@ -96,6 +96,7 @@ TEST_CASE("a missing value of any flag is refused before any other flag") {
             if (!flag.takes_value) continue;
             if (!first) first = &flag;
             for (const Flag& other : flags) {
+                if (other.spelling == "-f") continue;  // It stays a value, as a later test shows.
                 // A short run has each flag in both places, but not each pair.
                 if (!budget(&flag == first || &other == first, true)) continue;
                 const std::string next = other.spelling + (other.takes_value ? "=x" : "");
