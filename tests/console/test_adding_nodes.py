@@ -98,6 +98,19 @@ class AddingNodes(JobCase):
         self.run_shown(key)
         self.start_shown(start, voters=2)
 
+    def test_a_node_that_has_not_reported_yet_does_not_turn_tls_off(self):
+        page = self.begin_with(Server(["--peer-listen", free_address(), "--peer-insecure"]))
+        cluster = self.server.client(self.server.root_token).get("/v1/cluster").json
+        [node] = cluster["nodes"]
+        cluster["nodes"] = [
+            node | {"id": "1", "role": "follower", "certificateExpiresAt": None},
+            node | {"certificateExpiresAt": "2099-01-01T00:00:00.000Z"},
+        ]
+        page.route("**/v1/cluster", lambda route: route.fulfill(json=cluster))
+        page.reload()
+        expect(page.get_by_text("This cluster has only two nodes.")).to_be_visible()
+        self.assertIn("--peer-cert node-3.pem", self.commands_on(page)[-1])
+
     def test_what_is_no_address_stays_out_of_the_commands(self):
         page = self.begin_with(Server())
         open_steps(page)

@@ -14,7 +14,9 @@ const addressNames = ['firstPeer', 'api', 'peer'] as const;
 
 export function AddNode({ nodes }: { nodes: Node[] }): ReactElement {
   const url = new URL('..', serverAddress(''));
-  const [{ peer, certificateExpiresAt }] = nodes;
+  const [{ peer }] = nodes;
+  // A node that has just joined hasn't reported its certificate yet.
+  const hasCertificates = nodes.some((node) => node.certificateExpiresAt);
   const ordinal = nodes.length + 1;
   const here = peer || `${url.hostname.replace(/^localhost$/, '127.0.0.1')}:8480`;
   // A server that is known only by a loopback address can be joined only from its own machine.
@@ -35,7 +37,7 @@ export function AddNode({ nodes }: { nodes: Node[] }): ReactElement {
     ordinal,
     url: url.href.slice(0, -1),
     firstPeer: peer ? '' : form.firstPeer,
-    isInsecure: !!peer && isLocal && !certificateExpiresAt,
+    isInsecure: !!peer && isLocal && !hasCertificates,
   });
   const isUnreachable = isLoopback(url.hostname) && !isLoopback(form.peer);
   return (
