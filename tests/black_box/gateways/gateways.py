@@ -172,7 +172,8 @@ class Gateway:
     def _copy_replacing(self, wanted):
         found = set()
         for source in (RECIPES / self.recipe).rglob("*"):
-            if source.is_dir():
+            # A README quotes the lines to change, and would hide that the recipe has lost one.
+            if source.is_dir() or source.suffix == ".md":
                 continue
             text = source.read_text()
             for old, new in wanted.items():

@@ -1,4 +1,4 @@
-"""The changes that tools/gateways/README.md has people make, for each gateway."""
+"""The changes that each gateway's README in tools/gateways has people make."""
 
 import pathlib
 
