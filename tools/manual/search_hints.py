@@ -14,6 +14,7 @@ WEIGHTS = (
     # These have details that users look up.
     (r"docs/contributing/(imports|notices|audit-records|restores)", 0.6),
     (r"docs/contributing/|CHANGELOG|tools/bench/RESULTS", 0.15),
+    (r"tools/gateways/(apisix|caddy|envoy|haproxy|nginx|traefik)/README", 0.8),
     (r"docs/README|tools/gateways/.*/", 0),
     (r"docs/|README|SECURITY|tools/gateways/", 1),
     (r"", 0),
