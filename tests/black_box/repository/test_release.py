@@ -22,7 +22,6 @@ COPIED = (
     *(".gitignore", "CHANGELOG.md", "CMakeLists.txt", "LICENSE", "http/openapi.yaml"),
     *("tools/clients", "tools/packages", "tools/packaging/chart", "tools/release"),
     *("tools/common.sh", "tools/install-packages", "tools/python-tools"),
-    *("tools/runtime", ".python-version"),
     *("tools/packaging/common.sh", "tools/packaging/libraries"),
 )
 # This replaces tools/package, which compiles for minutes and has its tests in tests/packages.
