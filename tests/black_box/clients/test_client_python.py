@@ -84,10 +84,9 @@ async def visit(count):
     scope = {"type": "http", "headers": [(b"x-api-key", token.encode())]}
     await asyncio.gather(*(guard(dict(scope), None, None) for _ in range(count)))
 
-# The first check learns of batches, and the others make the client busy. Two might not overlap,
-# since a task doesn't yield if its thread has finished before the task awaits it.
-for count in (1, 300):
-    asyncio.run(visit(count))
+asyncio.run(visit(1))  # The client learns that the node offers batches.
+# No check is lone, even if the one before it has ended without yielding.
+kl._batcher.active.add(None)
 transport = keyledger.transport.Transport
 with mock.patch.object(transport, "send", autospec=True, side_effect=transport.send) as singly:
     for _ in range(2):
@@ -211,7 +210,7 @@ class Python(
             (unix, self.other_server(unix)[1]),
         ):
             printed = run(*python, "-c", BATCHING_PROGRAM, url, token, authority.authority)
-            self.assertEqual(printed, "901 0\n", url)
+            self.assertEqual(printed, "601 0\n", url)
 
     def test_flask_and_django(self):
         for framework in ("flask", "django-gunicorn", "django-uvicorn"):

@@ -151,7 +151,12 @@ class Batches(unittest.IsolatedAsyncioTestCase):
         self.addCleanup(client.close)
         guard = ASGIMiddleware(app, client, workspace="acme", **options)
         await visit(guard, "first")
+        # No check is lone, even if the one before it has ended without yielding.
+        client._batcher.active.add(None)
         await visit_all(guard, numbered(3))
+        client._batcher.active.remove(None)
+        # A batch settles its checks before its response ends and its connection is pooled again.
+        await until(lambda: client._nodes.all[0].idle)
         self.server.asked.clear()
         return guard
 
@@ -415,11 +420,12 @@ class Batches(unittest.IsolatedAsyncioTestCase):
             self.assertEqual(await visit(guard, "lone"), "lone")
             self.assertEqual(await visit_all(guard, tokens), tokens)
             await guard.client.charge_async("key", 1)
-            # This blocks the loop, so the queued checks keep the thread's from being lone.
+            guard.client._batcher.active.add(None)  # no check is lone
             queued = asyncio.gather(*(visit(guard, token) for token in tokens))
             await asyncio.sleep(0)
             guard.client.verify("from a thread")
             await queued
+            guard.client._batcher.active.remove(None)
 
         asyncio.run(use_everything())
         if not (child := os.fork()):
