@@ -34,3 +34,10 @@ if(NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     add_compile_options(--gcc-install-dir=${gcc_folder})
     add_link_options(--gcc-install-dir=${gcc_folder} -L${standard_library_folder})
 endif()
+
+# conda-forge's GCC is configured for a glibc that has no pthread_cond_clockwait. Its condition variables would then
+# time out by the wall clock, and setting that back by an hour would stop every periodic thread for an hour.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+
+# Unlike Debian's GCC, it also links without the ID by which a debugger matches a core file to its program.
+add_link_options(LINKER:--build-id)
