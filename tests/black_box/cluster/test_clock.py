@@ -41,6 +41,25 @@ class ClockSetBack(MovedClockCase):
         self.assertEqual(self.code(new.token), "valid")
 
 
+class ClockSetBackWhileRunning(MovedClockCase):
+    @classmethod
+    def prepare_server(cls):
+        super().prepare_server()
+        cls.server.environment |= {"TEST_HOST_PROLONGS_WAITS": "1"}
+
+    def test_periodic_work_goes_on(self):
+        """It would pause for the hour if a thread's timeout were a time of day."""
+
+        def signed_events():
+            return int((self.server.data / "checkpoint").read_text().splitlines()[1])
+
+        for _ in range(2):  # The thread may be between two waits at the first step.
+            self.clock.move(-HOUR)
+            self.workspace()
+            newest = self.root.get("/v1/me").seq
+            eventually(lambda seq=newest: signed_events() > seq, 10, "a new checkpoint")
+
+
 class ClockSetForward(MovedClockCase):
     def test_uses_are_told_in_pages_of_buckets_and_summed_over_all_pages(self):
         key = self.key(self.workspace())

@@ -159,19 +159,26 @@ time_t time(time_t* into) {
 
 // A deadline by the wall clock is meant by the one that the server sees. Monotonic ones, which
 // count from the machine's start, are far below a billion seconds.
+//
+// With TEST_HOST_PROLONGS_WAITS, setting that clock back prolongs the wait, as in the kernel. It
+// isn't the default, because a signal that comes between two rounds of the loop is lost.
 int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
                            const struct timespec* deadline) {
     static int (*real)(pthread_cond_t*, pthread_mutex_t*, const struct timespec*);
     if (!real) real = dlvsym(RTLD_NEXT, "pthread_cond_timedwait", "GLIBC_2.3.2");
     if (!real) real = dlsym(RTLD_NEXT, "pthread_cond_timedwait");
-    const int is_wall = deadline->tv_sec > 1000000000;
-    const struct timespec by = is_wall ? moved(*deadline, -host->clock_milliseconds) : *deadline;
-    return real(condition, mutex, &by);
+    if (deadline->tv_sec <= 1000000000) return real(condition, mutex, deadline);
+    for (;;) {
+        const int64_t ahead = host->clock_milliseconds;
+        const struct timespec by = moved(*deadline, -ahead);
+        const int result = real(condition, mutex, &by);
+        if (result != ETIMEDOUT || host->clock_milliseconds >= ahead) return result;
+        if (!getenv("TEST_HOST_PROLONGS_WAITS")) return result;
+    }
 }
 
-// The thread sanitizer asks for this version by name, and would pass over the function above.
+// The thread sanitizer looks up this version or the default one, depending on its release. It
+// would pass over a function that isn't both.
 #ifdef __x86_64__
-extern __typeof__(pthread_cond_timedwait) versioned_timedwait
-    __attribute__((alias("pthread_cond_timedwait"), nonnull));
-__asm__(".symver versioned_timedwait, pthread_cond_timedwait@GLIBC_2.3.2");
+__asm__(".symver pthread_cond_timedwait, pthread_cond_timedwait@@@GLIBC_2.3.2");
 #endif
