@@ -17,7 +17,7 @@ import re
 from collections.abc import Callable, Iterator
 
 from harness.batches import BATCH, FORMS, ask_batch, raw_request, results_of, with_idempotency_key
-from harness.budget import SEED, budget
+from harness.budget import SANITIZED, SEED, budget
 from harness.cases import away_from_midnight, made_up_token, numbers, usage_counts
 from harness.client import Answer, Client, RawConnection
 from harness.cluster import HostedCluster, settled
@@ -27,7 +27,8 @@ from harness.metrics import metric
 from harness.program import Server, eventually
 from harness.recorded import wait_until_recorded
 
-ROUNDS = budget(1, 20)
+# Under the thread sanitizer, each round takes this file two minutes, and a step has forty.
+ROUNDS = budget(1, 4 if SANITIZED else 20)
 AMPLE = 1_000_000
 SAME_ID = {"X-Request-Id": "same"}
 # Every key has the scope a:read, and may be used only from 192.0.2.0/24.
