@@ -21,6 +21,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
@@ -34,7 +35,15 @@ struct Host {
 static struct Host none;
 static struct Host* host = &none;
 
+// AddressSanitizer's allocator reads the clock before `begin`, and dlsym can't be called from
+// there, since it frees memory.
+static int kernel_clock(clockid_t clock, struct timespec* time) {
+    return (int)syscall(SYS_clock_gettime, clock, time);
+}
+static int (*real_clock)(clockid_t, struct timespec*) = kernel_clock;
+
 __attribute__((constructor)) static void begin(void) {
+    real_clock = dlsym(RTLD_NEXT, "clock_gettime");
     const char* path = getenv("TEST_HOST_FILE");
     const int file = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
     if (file < 0) return;
@@ -135,9 +144,7 @@ int sync_file_range(int file, off64_t offset, off64_t size, unsigned flags) {
 }
 
 int clock_gettime(clockid_t clock, struct timespec* time) {
-    static int (*real)(clockid_t, struct timespec*);
-    if (!real) real = dlsym(RTLD_NEXT, "clock_gettime");
-    const int failed = real(clock, time);
+    const int failed = real_clock(clock, time);
     if (!failed && clock == CLOCK_REALTIME) *time = moved(*time, host->clock_milliseconds);
     return failed;
 }
