@@ -42,8 +42,10 @@
 
 namespace keyledger { inline namespace ledger {
 
-// What this program reads and writes; and the oldest that it can still hold itself to.
+// This program reads every format from the oldest to the newest.
 inline constexpr std::uint32_t ledger_format_newest = 7, ledger_format_oldest = 1;
+// It writes none below this one. An older ledger moves to it before any other decision.
+inline constexpr std::uint32_t ledger_format_oldest_written = 6;
 // What a new ledger starts with. Released edges and verifiers read it.
 inline constexpr std::uint32_t ledger_format_initial = 6;
 
