@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 4.4)
 # The version of everything. `tools/release --sync` copies it to the API description, the libraries and the chart.
-project(keyledger VERSION 0.5.0 LANGUAGES C CXX)
+project(keyledger VERSION 0.6.0 LANGUAGES C CXX)
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

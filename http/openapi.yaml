@@ -3,7 +3,7 @@
 openapi: 3.1.0
 info:
   title: keyledger
-  version: "0.5.0"
+  version: "0.6.0"
   summary: Issues, checks and revokes API keys, and records every change and check in a tamper-evident ledger.
   description: |
     A key has an ID, scopes and limits. Its client sends a token, which is returned only once, because the server
