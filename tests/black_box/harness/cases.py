@@ -116,7 +116,7 @@ class LedgerCase(unittest.TestCase):
     election = ()  # more arguments, which a subclass keeps when it sets its own; see EdgeCase
     config = None
     profile = None  # of a throw-away ledger, which then has that workspace alone
-    format = None  # for `init --format`, only in tests about formats; not with `profile`
+    format = None  # in which the ledger starts, only in tests about formats; not with `profile`
     server = None
     edges = ()  # see EdgeCase
     clock = None  # see MovedClockCase

@@ -120,7 +120,7 @@ class Node(Server):
 class Cluster:
     """Nodes that found each other. Closes them all."""
 
-    format = None  # for `init --format`, only in tests about formats
+    format = None  # in which the ledger starts, only in tests about formats
 
     def __init__(self, voters=3, edges=0, arguments=(), tls=None, format=None):
         """`tls` gives the arguments for the peers' certificates of the node of that name."""

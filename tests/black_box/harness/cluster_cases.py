@@ -23,7 +23,7 @@ class ClusterCase(unittest.TestCase):
 
     voters, edges = 3, 0
     arguments = ()
-    format = None  # for `init --format`, only in tests about formats
+    format = None  # in which the ledger starts, only in tests about formats
     cluster = None
 
     @classmethod

@@ -295,14 +295,15 @@ class Server:
             path.write_text(config)
             self.arguments += ["--config", path]
         self.child = None
-        self.format = None  # of the ledger that init() creates
+        self.format = None  # `format_max` for init() alone, so the ledger can move on from it
         self.root_token = None
         self.host = self.port = None
 
     def init(self, environment=None):
         """Makes the ledger; returns the root key's token."""
-        flags = ("--format", str(self.format)) if self.format else ()
-        result = run_program("init", "--data", self.data, *flags, environment=environment)
+        if self.format:
+            environment = (environment or {}) | {"KEYLEDGER_FORMAT_MAX": str(self.format)}
+        result = run_program("init", "--data", self.data, environment=environment)
         if result.returncode != 0 or len(result.stdout.split()) != 1:
             raise HarnessError(
                 f"init: exit {result.returncode}, standard output {result.stdout!r}, "
