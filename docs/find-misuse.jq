@@ -1,4 +1,4 @@
-# Lists the events in which somebody may have used a hole of commit ff156c8: see reference/older-releases.md.
+# Lists the events in which somebody may have used a hole of commit ff156c8: see "Look for misuse" in CHANGELOG.md.
 # Reads all events of keys, oldest first, and prints: seq, time, actor, key, finding.
 
 def covers($scope): any(.[]; . as $own

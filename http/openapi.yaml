@@ -719,7 +719,6 @@ paths:
       description: |
         Scope `workspaces:write`. A plan is a named set of limits. Every customer, account or key that names it in
         `plan` gets these limits, with counters of its own. A workspace can have 1,000 plans, including deleted ones.
-        Needs ledger format 4.
 
         If a key or plain account has its own quota and omits `window`, the omitted fields are copied from the plan
         once. Its `billingAnchor` is copied into that quota too, unless the request gives an `anchor`.
@@ -1038,7 +1037,7 @@ paths:
       description: |
         Scope `keys:write`. Limits, balances, credits and suspensions are kept, and an ambiguous owner is left
         unchanged. One request covers up to 1,000 owners: repeat it with `nextCursor` until that is null. It is
-        safe to repeat. Needs ledger format 5, except with `dryRun`.
+        safe to repeat.
 
         The customer is the owner's account, their "Shared limits", or an ownerless account that only they use.
         Their other keys join it, and its ownerless keys become theirs. An owner with only suspended keys is
@@ -1141,7 +1140,7 @@ paths:
       description: |
         Scope `keys:write`. Makes the owner a customer, or updates the customer. All of the owner's keys then share
         the customer's plan and limits. Fields that you omit stay as they are, so the request is safe to repeat, and
-        can't lift a limit by accident. Needs ledger format 5.
+        can't lift a limit by accident.
 
         A new customer without `plan` starts on the workspace's `defaultPlan`. If neither the quota nor the plan has a
         `window`, it is `month`. A time in `billingAnchor` is stored as its day in the quota's time zone. A closed
@@ -2452,10 +2451,6 @@ paths:
         If you change the limit of a quota, the remaining units change by the same amount, but never go below 0. A
         `quota` that overrides the plan's keeps the window, time zone and anchor in force, unless the patch names
         others.
-
-        Changing `resource` or `notBefore` needs ledger format 3. Until all nodes of the cluster can read it, the
-        response is 409 with the rule `upgrade_unfinished`. The first such change moves the ledger to that format,
-        which older versions can't open.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2803,7 +2798,7 @@ paths:
       description: |
         Scope `keys:write`. The key's checks are denied as `suspended` until you resume it.
 
-        With the ID of an account, this denies all keys in the account, and needs ledger format 4.
+        With the ID of an account, this denies all keys in the account.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2980,7 +2975,7 @@ paths:
       operationId: closeAccount
       summary: Close an account
       description: |
-        Scope `keys:write`. Revokes the account's keys, and frees its plan for deletion. Needs ledger format 5.
+        Scope `keys:write`. Revokes the account's keys, and frees its plan for deletion.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -3106,7 +3101,7 @@ paths:
 
         Units that were used in the current window also return to the quotas of the key and its account. They first
         reduce a debt, then restore spent credits, and then the window's own units. Units of earlier windows only come
-        off the bill, and `refunded` includes them. From ledger format 6 on, a customer also gets back the credits
+        off the bill, and `refunded` includes them. A customer also gets back the credits
         that paid for units of this or the previous billing period.
 
         A refund never exceeds the key's recorded usage. If the key has a customer, or if only its account has a
@@ -4331,7 +4326,7 @@ paths:
         created, but its deliveries fail with `address_not_allowed`.
 
         The response is 409 `too_many_webhooks` if 50 webhooks exist, or 10 in the workspace of a caller that is bound
-        to one. It is 409 `upgrade_unfinished` while a node of the cluster runs a version without webhooks.
+        to one.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -4568,7 +4563,7 @@ paths:
       summary: Replace a webhook's secret
       description: |
         Scopes `workspaces:write` and `events:read`. During the grace period each request is signed with the new
-        and the replaced secret. Any earlier secret ends at once. Needs ledger format 4.
+        and the replaced secret. Any earlier secret ends at once.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -4684,8 +4679,7 @@ paths:
         - name: X-Backup-Verdict
           in: header
           description: |
-            With `true`, the manifest has the line `# verified true` or `# verified false`. Versions up to 0.4.0
-            can't read such an archive.
+            With `true`, the manifest has the line `# verified true` or `# verified false`.
           schema:
             type: string
       requestBody:
@@ -4817,7 +4811,7 @@ paths:
       operationId: setIdentity
       summary: Replace the identity document
       description: |
-        Scope `*`; needs ledger format 4. Omitted members are removed. A change of `sso` ends all people's sessions,
+        Scope `*`. Omitted members are removed. A change of `sso` ends all people's sessions,
         and a change of an issuer those of its workloads, on all nodes before the response. A caller that expires or
         is otherwise restricted can only remove `sso` and issuers, and add break-glass keys (403 `exceeds_caller`).
 
@@ -4942,7 +4936,7 @@ paths:
       operationId: invitePerson
       summary: Invite a person
       description: |
-        Scope `keys:write`; needs ledger format 4. The first sign-in with this verified address takes the
+        Scope `keys:write`. The first sign-in with this verified address takes the
         invitation. No mail is sent. Like an admin key, it can't exceed the caller's scopes, and inherits the
         caller's restrictions.
 
@@ -5469,8 +5463,7 @@ paths:
         have only the session's limits.
 
         A customer never sees their record's ID, name or metadata. Other owners see up to four meters. A rotation
-        that revives a key that expired under `maxKeyLifetime` also needs the right `create`. Origins of apps and
-        with `:*` are refused below ledger format 4, so that a customer can't prevent a downgrade.
+        that revives a key that expired under `maxKeyLifetime` also needs the right `create`.
 
         A suspended or expired customer can see their usage and set caps, but can't create keys. A new key gets 409
         `too_many_new_keys` if 100 of the keys that the owner got in the last 24 hours are already revoked or expired.
@@ -6020,7 +6013,7 @@ paths:
       summary: Sign off a review
       description: |
         Scope `reviews:write`. The caller must be a person. Every key must be kept or revoked (`review_incomplete`).
-        From ledger format 5, whoever added or widened one of the review's `rules` can't sign it (`own_request`).
+        Whoever added or widened one of the review's `rules` can't sign it (`own_request`).
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -6147,8 +6140,7 @@ paths:
       summary: Create an edge group
       description: |
         Scope `cluster:write`. The group's token is unrestricted, so a caller with an expiry, `allowedIps` or limits
-        gets 403 `exceeds_caller`. The token works only below
-        `/v1/edge/`. The response is 409 `upgrade_unfinished` until all nodes read ledger format 4.
+        gets 403 `exceeds_caller`. The token works only below `/v1/edge/`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -6549,7 +6541,7 @@ paths:
             maxLength: 128
         - name: version
           in: query
-          description: The newest ledger format that the edge reads; numbers below 4 mean 4.
+          description: The newest ledger format that the edge reads.
           schema:
             type: integer
             minimum: 1
@@ -7300,14 +7292,14 @@ paths:
             `meters`, append a space and `NAME=UNITS` for each of up to 32, as in `KEY_ID 1 emails=3 search=1`. The
             second check's own `meters` must be the totals for the request. It then counts only the rest on those
             meters, also toward named rate limits. A meter on which nothing is added can't deny the check, even if it
-            is in debt. Older servers ignore this header.
+            is in debt.
           schema:
             type: string
             pattern: '^key_[0-7][0-9A-HJKMNP-TV-Z]{25} ([0-9]{1,9}|1000000000)( [A-Za-z][A-Za-z0-9_.-]{0,39}=([0-9]{1,9}|1000000000)){0,32}$'
           example: key_01ARZ3NDEKTSV4RRFFQ69G5FAV 1
         - name: X-Keyledger-Receipt
           in: header
-          description: Asks for a `receipt`, with which `/v1/verify:refund` takes the check back. Older servers ignore it.
+          description: Asks for a `receipt`, with which `/v1/verify:refund` takes the check back.
           schema:
             type: boolean
           example: true
@@ -7338,8 +7330,7 @@ paths:
               $ref: '#/components/headers/IdempotentReplayed'
             X-Keyledger-Batch:
               description: |
-                The largest number of checks that this node accepts in a request to `/v1/verify:batch`. Older nodes
-                lack that route and this header.
+                The largest number of checks that this node accepts in a request to `/v1/verify:batch`.
               schema:
                 type: integer
           content:
@@ -8004,10 +7995,10 @@ paths:
     post:
       tags: [Cluster]
       operationId: upgradeLedger
-      summary: Move the ledger to format 5 or 6
+      summary: Move the ledger to a newer format
       description: |
-        Scope `*`, unbound. From the event `FormatRaised` on, the ledger records every admin request and the
-        nodes' settings, and older versions can't read it. Nothing changes if it has that format or a later one.
+        Scope `*`, unbound. The move is permanent, and a version that lacks the format can't read the ledger afterward.
+        Nothing changes if it has that format or a later one.
         409 (`upgrade_unfinished`, `edge_too_old`) while a node or light edge can't read the format.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
@@ -8088,8 +8079,6 @@ paths:
       description: |
         Scope `cluster:write`. Fields that are omitted stay the same. Nothing is removed in the first hour after a
         change. To stop all removals of checks immediately, for example for a legal hold, set `details` to null.
-
-        The response is 409 `upgrade_unfinished` while a node of the cluster runs a version without this feature.
       parameters:
         - $ref: '#/components/parameters/ifMatchParam'
         - $ref: '#/components/parameters/idempotencyKeyParam'
@@ -8652,7 +8641,7 @@ paths:
           in: query
           description: |
             With `current`, no stale node is ready. With `answers`, a stale node of any kind is ready while it still
-            answers the checks of some workspace. Older servers ignore it.
+            answers the checks of some workspace.
           schema:
             type: string
             enum: [current, answers]
@@ -9061,7 +9050,7 @@ components:
         With `current`, a node that would give a stale answer returns 503 `not_current` instead, and counts nothing.
         Whatever the workspace's `onStale` is, a node also declines an unknown token once half of its read lease has
         passed without a renewal, because it may lack new keys. Ask the other nodes then, and repeat the check without
-        this header only if none of them is current. Older servers ignore it. A gateway that also sends
+        this header only if none of them is current. A gateway that also sends
         `X-Keyledger-Decline-With: 404` gets an empty 404 instead of that 503, which lets nginx keep its connection.
         `/v1/introspect` and `/v1/me` follow this header too.
       schema:
@@ -9997,7 +9986,7 @@ components:
         How many units each node may allow before it reports them, so that checks don't wait for the leader. In
         return, the limit can be exceeded by one overdraft for each node, and `remaining` can lag by a report
         interval. Default: 0, which keeps the quota exact. It can't be combined with `lease`, or used for keys of
-        `system`. It can't be set until all nodes and edges support it (409 `upgrade_unfinished` or `edge_too_old`).
+        `system`.
     Anchor:
       type: [integer, string, 'null']
       description: |
@@ -10157,8 +10146,7 @@ components:
             count as used until the node returns them, which it does within a minute of the last check, and when
             it stops. So `quota_exceeded` can be returned while other nodes hold a few last units, and the units
             of a node that fails are lost until the window ends. `remaining` does not include leased units,
-            except those of the node that answers a check. It can't be set until all nodes of the cluster
-            support it (409 `upgrade_unfinished`).
+            except those of the node that answers a check.
     QuotaState:
       type: object
       description: A quota, and what is left of it.
@@ -10382,7 +10370,7 @@ components:
       type: [object, 'null']
       description: |
         Rate limits and quotas on meters, by a name of your choice. Each meter can have at most 4. Only customers can
-        have a plan with named limits. Omitted if empty. Needs ledger format 6.
+        have a plan with named limits. Omitted if empty.
       maxProperties: 128
       propertyNames:
         pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
@@ -10392,7 +10380,7 @@ components:
       type: [object, 'null']
       description: |
         Changes to named limits, by name. Each is merged field by field with the limit of that name, and null removes
-        an entry. Needs ledger format 6.
+        an entry.
       propertyNames:
         pattern: ^[A-Za-z][A-Za-z0-9_.-]{0,39}$
       additionalProperties:
@@ -10467,7 +10455,7 @@ components:
         keys that name the plan. It applies at each check, so a change of plan takes effect without a change of the
         keys. An empty list allows no scope, and null allows all. Verdicts, derived tokens and the portal show only
         the scopes that are left. With `emptyScopes: all`, a key that has no scope left fails every check. Omitted if
-        not set. Needs ledger format 6.
+        not set.
       maxItems: 100
       items:
         $ref: '#/components/schemas/Scope'
@@ -10509,7 +10497,7 @@ components:
             Checks and charges of its keys cost 0, and no quota applies to them. They are still recorded and
             rate-limited. The checks show no quota and get no receipt. Earlier usage keeps its cost. `PATCH` and `PUT`
             keep the setting if an environment omits it, but `keyledger apply` switches it off. Responses omit it
-            unless it is true. Needs ledger format 6.
+            unless it is true.
     ScopeEntry:
       type: object
       required: [name]
@@ -10641,9 +10629,7 @@ components:
             - $ref: '#/components/schemas/ErrorDialect'
             - type: 'null'
         portal:
-          description: |
-            The settings of the customer portal. They can't be set until all nodes of the cluster support them (409
-            `upgrade_unfinished`).
+          description: The settings of the customer portal.
           oneOf:
             - $ref: '#/components/schemas/PortalSettings'
             - type: 'null'
@@ -10668,7 +10654,7 @@ components:
             of that kind. This applies at each check, so it also narrows older keys, wildcards and empty lists. Kinds
             that you don't list have no such limit. With `emptyScopes: all`, a key that has no scope left fails every
             check, because an empty list would otherwise mean full access. The scopes must be among the workspace's
-            `scopes`. Omitted if not set. Needs ledger format 5.
+            `scopes`. Omitted if not set.
           type: [object, 'null']
           maxProperties: 32
           propertyNames:
@@ -10683,20 +10669,20 @@ components:
           description: |
             With `onStale: serve`, a node refuses checks once its last read lease is this old: 1s to 30d. This also
             covers the key of the gateway that asks. A node that is cut off follows the value that it last saw.
-            Omitted if there is no limit. It has no effect with `deny`. Needs ledger format 5.
+            Omitted if there is no limit. It has no effect with `deny`.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
         defaultPlan:
           description: |
             The slug of an existing plan. When a new owner gets their first key, they become a customer on this plan.
-            Omitted if not set. Needs ledger format 5.
+            Omitted if not set.
           type: [string, 'null']
           x-omitempty: true
         requireCustomer:
           description: |
             If true, creating a key or changing its owner is refused unless the key then belongs to a customer. This
-            keeps a mistyped owner from getting a key without a plan. Omitted if false. Needs ledger format 5.
+            keeps a mistyped owner from getting a key without a plan. Omitted if false.
           type: [boolean, 'null']
           x-omitempty: true
         suspendUnusedAfter:
@@ -10724,7 +10710,7 @@ components:
           description: |
             Where `/v1/authorize` and `/v1/ext-authz` look for a client's token, besides `Authorization: Bearer` and
             `X-Api-Key`. Empty values count as absent, and different tokens in one request are `malformed`. A header
-            can be listed again only with another scheme. Not for `system`. Omitted if empty. Needs ledger format 6.
+            can be listed again only with another scheme. Not for `system`. Omitted if empty.
           type: [array, 'null']
           maxItems: 8
           items:
@@ -10734,7 +10720,7 @@ components:
           description: |
             The things that checks and charges count separately, by name, such as `{"emails": {}}`. `checks` and
             `cost` are built in. A meter that a plan or customer uses can't be removed. Not for `system`. Omitted if
-            empty. Needs ledger format 6.
+            empty.
           type: [object, 'null']
           maxProperties: 128
           propertyNames:
@@ -10794,7 +10780,7 @@ components:
           description: |
             The longest `grace` that a customer can choose when they rotate a key, up to `30d`. Without it, the old
             token stops at once. The customer can also stop it early. Lowering the maximum doesn't shorten a grace
-            period that has begun. Needs ledger format 4.
+            period that has begun.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
@@ -10802,9 +10788,9 @@ components:
           type: [boolean, 'null']
           description: |
             Whether customers see their statements. By default they do if the workspace has `meters`, or they have
-            named limits or overage. Needs ledger format 6.
+            named limits or overage.
         brand:
-          description: The look of the page. Needs ledger format 4.
+          description: The look of the page.
           oneOf:
             - $ref: '#/components/schemas/PortalBrand'
             - type: 'null'
@@ -10858,7 +10844,7 @@ components:
       propertyNames:
         anyOf:
           - enum: [title, intro, newKey, name, environment, scopes, resource, everything, rotate, revoke]
-          - description: A scope. The text replaces its description, and needs format 4.
+          - description: A scope. The text replaces its description.
             pattern: ^[A-Za-z0-9._-]+:(\*|[A-Za-z0-9._-]+)$
             maxLength: 128
       additionalProperties:
@@ -11090,7 +11076,7 @@ components:
       description: |
         Origins of the web pages in which the key can be used; if empty, it needs no origin. `*.` at the start
         of a host stands for one or more labels, and `:*` for any port. An app can have its own scheme, as in
-        `capacitor://localhost`, and then `*` as its host; such schemes and `:*` need ledger format 4.
+        `capacitor://localhost`, and then `*` as its host.
         Stored in lower case, without a default port or trailing slash.
         Clients other than browsers can send any origin, so give such a key a rate limit. Not for keys of
         `system`.
@@ -11900,7 +11886,7 @@ components:
           description: |
             A rate limit for each key of a customer, counted separately. It replaces the limit of the key's
             environment. A key's own limit can only lower it, and so can an environment that has a lower limit than
-            another one. Needs ledger format 5.
+            another one.
         quota:
           description: |
             The quota of each customer, account or key on the plan. A customer's keys share it. Null means none.
@@ -11981,7 +11967,7 @@ components:
           description: |
             A rate limit for each key of a customer, counted separately. It replaces the limit of the key's
             environment. A key's own limit can only lower it, and so can an environment that has a lower limit than
-            another one. Needs ledger format 5.
+            another one.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
@@ -12030,7 +12016,7 @@ components:
           description: |
             A rate limit for each key of a customer, counted separately. It replaces the limit of the key's
             environment. A key's own limit can only lower it, and so can an environment that has a lower limit than
-            another one. Needs ledger format 5.
+            another one.
           oneOf:
             - $ref: '#/components/schemas/RateLimitPatch'
             - type: 'null'
@@ -12341,8 +12327,7 @@ components:
       properties:
         units:
           description: |
-            The number of units to add. A negative number takes back up to that many unspent credits, and needs ledger
-            format 5.
+            The number of units to add. A negative number takes back up to that many unspent credits.
           type: integer
           format: int64
           not:
@@ -12429,7 +12414,7 @@ components:
         - `KeyChanged` that starts a customer's next plan: also `effectiveAt`, the end of the period
         - `KeyChanged` that replaces a `never` quota in debt: also `restingDebt`, which returns with that quota
         - `KeysUsed`: `rows` of checks. A row with `count` 0 is a charge, with what was `remaining` after it, or
-          the units that a check took from an account. Rows of calendar quotas have `windowEnd`. From format 5 on, checks
+          the units that a check took from an account. Rows of calendar quotas have `windowEnd`. Checks
           of derived tokens have `derived`. From format 6 on, `billed` in a customer's row says what it adds to
           `fromPlan`, `fromCredits` and `overage`. A refund or a payment of debt can take several rows of cost 0, each
           with the time of the units that it concerns (`usedAt`). Checks of a day that retention had already removed
@@ -12455,9 +12440,9 @@ components:
           read more than the first ledger format
         - `QuotaLeased`: a node may use `units` of the quota of `keyId` until a given time
         - `QuotaReturned`: how many units the node `spent`, and how many `units` it returned
-        - `QuotaRecounted`: from format 6 on, the corrected balance of `keyId` in its `window`: the units `spent`, its
+        - `QuotaRecounted`: the corrected balance of `keyId` in its `window`: the units `spent`, its
           `credits` or `debt`, and `creditsSpent`; `newWindows` is there after a change of calendar
-        - `FormatRaised`: the operator, or the first start, moved the ledger to this `format`
+        - `FormatRaised`: the ledger began in this `format`, or moved to it
         - `SettingsStated`: the security `settings` of the run `boot` of a `node` or light edge, as texts by name
         - `IdentitySet`: the new identity document
         - `RetentionSet`: the new retention rule
@@ -12891,7 +12876,7 @@ components:
             - $ref: '#/components/schemas/Identity'
             - type: 'null'
         ledgerFormat:
-          description: The ledger's current format. Nodes of version 0.4.0 or older omit it.
+          description: The ledger's current format.
           type: integer
         token:
           description: The session's token. Present only in the response that opens a session with `bearer`.
@@ -13962,10 +13947,8 @@ components:
         format:
           type: integer
           description: |
-            Format of the ledger: events of newer formats are not written yet. It is the highest format that all
-            nodes can read. It rises automatically once all nodes run a newer version, and never goes back.
-            Changes that need a newer format are rejected until then (409 `upgrade_unfinished`). Format 2 adds
-            quota leases.
+            Format of the ledger. It moves with the first change that needs a newer one, and never goes back. Such a
+            change gets 409 `upgrade_unfinished` until all nodes can read that format.
         leader:
           type: [string, 'null']
           description: The ID of the leader; null if there is none, or it is not known.
@@ -14031,7 +14014,7 @@ components:
                 description: Why the answering node has no connection to this one, as in its log; null if it has one.
               version:
                 type: [string, 'null']
-                description: Version of its program. Null if the node runs an older version that doesn't report it.
+                description: Version of its program. Null if it is not known.
               certificateExpiresAt:
                 description: When the first of its own certificates expires; null if it has none, or it is not known.
                 $ref: '#/components/schemas/TimeOrNull'
@@ -14056,8 +14039,7 @@ components:
                   oldestWriteSeconds:
                     type: integer
                     description: |
-                      The age of its oldest unfinished write, in whole seconds, as it last reported; 0 for a node
-                      of version 0.5.0 or older.
+                      The age of its oldest unfinished write, in whole seconds, as it last reported.
                     format: int64
                     minimum: 0
                   level:
@@ -14072,7 +14054,7 @@ components:
             data directory don't count.
           $ref: '#/components/schemas/TimeOrNull'
         requestsSince:
-          description: Since when the ledger has recorded admin requests. Absent below format 5.
+          description: Since when the ledger has recorded admin requests. Absent if it has never done so.
           $ref: '#/components/schemas/Time'
     UpgradeLedger:
       type: object
@@ -15285,7 +15267,7 @@ components:
         rules:
           description: |
             The ways in that aren't keys, for unbound callers. An open review of `system` has the current ones.
-            From format 5 on, the signature covers them.
+            The signature covers them, unless it is from below format 5.
           type: array
           items:
             $ref: '#/components/schemas/ReviewRule'
@@ -15832,7 +15814,6 @@ components:
       type: [array, 'null']
       description: |
         The notices to send. Null means all `api_key.*` types; `api_key.unused` is then sent without being listed.
-        Naming it, or a type outside `api_key.*`, needs ledger format 4.
       minItems: 1
       maxItems: 100
       items:
@@ -15841,7 +15822,7 @@ components:
       type: [object, 'null']
       description: |
         Headers for each request, 8,192 bytes in all. Their values are never shown. Headers that the server
-        controls, such as `Host`, `Content-Type` and `webhook-id`, are refused. Needs ledger format 4.
+        controls, such as `Host`, `Content-Type` and `webhook-id`, are refused.
       maxProperties: 20
       additionalProperties:
         type: string
@@ -15850,7 +15831,6 @@ components:
       type: [string, 'null']
       description: |
         A name for the webhook, which must be unique in the ledger (409 `webhook_name_taken`). It can't be erased.
-        Needs ledger format 4.
       pattern: '^[A-Za-z0-9._-]{1,64}$'
     WebhookComparison:
       type: object
@@ -15911,8 +15891,7 @@ components:
           x-omitempty: true
         types:
           description: |
-            The notices to send. Null, the default, means all `api_key.*` types that exist now. Naming
-            `api_key.unused`, or a type outside `api_key.*`, needs ledger format 4.
+            The notices to send. Null, the default, means all `api_key.*` types that exist now.
           $ref: '#/components/schemas/NoticeTypes'
         reason:
           $ref: '#/components/schemas/Reason'
@@ -16922,8 +16901,8 @@ components:
         One billing period of a customer, which excludes `until`. Its units are `cost + adjustments`. To leave out
         prepaid ones, bill `fromPlan + overage` of all `lines`, or only their `overage` if a flat fee covers the plan.
 
-        `fromPlan`, `fromCredits`, `overage`, `status`, `plans` and `lines` are null below ledger format 6, and for
-        a period with units from before the ledger moved to it. Servers up to 0.4.0 omit them.
+        `fromPlan`, `fromCredits`, `overage`, `status`, `plans` and `lines` are null for a period that has or
+        refunds units from below ledger format 6. If the period had no units at the move, its `plans` begin there.
       required: [id, customer, owner, name, plan, from, until, timeZone, included, allowed, cost, credits, refunded,
                  adjustments, excess, environments, adjustmentsByEnvironment, gaps, final]
       properties:
@@ -18096,8 +18075,8 @@ components:
         version:
           type: string
           description: |
-            The program's version, such as 0.2.0, or 0.2.0+12.gc3b1834 for a build from 12 commits later. Without
-            the git history, such a build is 0.2.0+dev.
+            The program's version, such as 0.6.0, or 0.6.0+12.g1a2b3c4 for a build from 12 commits later. Without
+            the git history, such a build is 0.6.0+dev.
         commit:
           type: [string, 'null']
           description: |

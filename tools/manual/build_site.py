@@ -23,7 +23,6 @@ from program_pages import command_pages, settings_page
 from split_pages import RULES, split
 
 HERE = Path(__file__).parent
-MOVED = re.compile(r"This page is now \[.*\]\((.*)\)\.\n")
 REDIRECT = """<!doctype html>
 <title>keyledger</title>
 <script>location.replace("{0}" + location.hash)</script>
@@ -40,9 +39,9 @@ def main(root: Path, program: Path, output: Path, recording: Path) -> None:
     for page, rule in RULES.items():
         if page in generated or (root / page).exists():
             generated |= split(page, generated.get(page) or (root / page).read_text(), rule)
-    addresses = page_addresses(root)
+    pages = [str(file.relative_to(root)) for file in sorted((root / "docs").rglob("*.md"))]
     with tempfile.TemporaryDirectory() as folder:
-        copy_linked(root, ["README.md", *addresses.values()], generated, Path(folder))
+        copy_linked(root, ["README.md", *pages], generated, Path(folder))
         for name in ("site.css", "site.js"):
             shutil.copy(HERE / name, folder)
         nav = navigation((root / "docs/README.md").read_text(), generated)
@@ -53,17 +52,7 @@ def main(root: Path, program: Path, output: Path, recording: Path) -> None:
             build(config)
         except Abort:
             sys.exit("tools/site: the build failed; see the messages above")
-    write_redirects(addresses, output)
-
-
-def page_addresses(root: Path) -> dict[str, str]:
-    """Maps each Markdown file in docs/ to itself, or to the page that it has moved to."""
-    addresses = {}
-    for file in sorted((root / "docs").rglob("*.md")):
-        moved = MOVED.fullmatch(file.read_text())
-        page = file.parent / moved[1] if moved else file
-        addresses[os.path.relpath(file, root)] = os.path.relpath(page, root)
-    return addresses
+    write_printed_paths(pages, output)
 
 
 def navigation(contents: str, generated: dict[str, str]) -> list[Any]:
@@ -90,16 +79,12 @@ def entry(title: str, page: str, generated: dict[str, str]) -> dict[str, Any]:
     return {title: [{"Overview": page}, *below] if below else page}
 
 
-def write_redirects(addresses: dict[str, str], output: Path) -> None:
-    """Makes a path that a program prints, even an old one, an address of the site."""
-    for address, page in addresses.items():
+def write_printed_paths(pages: list[str], output: Path) -> None:
+    """Makes a path that a program prints, such as docs/operate/backup.md, a site address."""
+    for page in pages:
         target = Path(page.replace("README.md", "index.md")).with_suffix(".html")
-        (output / address).mkdir()
-        redirect = REDIRECT.format(os.path.relpath(target, address))
-        (output / address / "index.html").write_text(redirect)
-        if address != page:  # Bookmarks have the address that the page had on the site.
-            former = Path(address).with_suffix(".html")
-            (output / former).write_text(REDIRECT.format(os.path.relpath(target, former.parent)))
+        (output / page).mkdir()
+        (output / page / "index.html").write_text(REDIRECT.format(os.path.relpath(target, page)))
 
 
 if __name__ == "__main__":

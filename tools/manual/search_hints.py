@@ -10,7 +10,6 @@ WEIGHTS = (
     (r"docs/reference/api/|tools/clients/", 0.8),
     (r"docs/reference/(commands|settings)", 0.6),
     (r"docs/reference/errors", 1.6),  # It has each code only once, in a table.
-    (r"docs/reference/older-releases", 0.4),
     # These have details that users look up.
     (r"docs/contributing/(imports|notices|audit-records|restores)", 0.6),
     (r"docs/contributing/|CHANGELOG|tools/bench/RESULTS", 0.15),

@@ -19,8 +19,7 @@ NOT_PATHS = {"app.py", "invoices.py", "website.py", "tools/clients/go/vVERSION"}
 
 
 def anchors_of(text):
-    """What GitHub calls the headings of a page, and the anchors that keep old links working."""
-    yield from re.findall(r'<a id="([^"]+)">', text)
+    """What GitHub calls the headings of a page."""
     seen = {}
     for heading in HEADING.findall(re.sub(r"^```.*?^```$", "", text, flags=re.M | re.S)):
         words = re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading)

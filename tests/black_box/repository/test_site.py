@@ -33,7 +33,6 @@ esac
 MANUAL = {
     "README.md": "# Home\n",
     "docs/README.md": "# Manual\n\n## Operate\n\n- [Backup](operate/backup.md)\n",
-    "docs/backup.md": "This page is now [operate/backup.md](operate/backup.md).\n",
     "docs/operate/backup.md": "# Backup\n\n[Gateways](../../tools/gateways/#a-nodes---url)\n",
     "tools/gateways/README.md": "# A node's `--url`\n\n[Recipe](nginx/)\n",
     "tools/gateways/nginx/conf.d/a.conf": "auth_request",
@@ -84,7 +83,7 @@ class Site(TreeCase):
         self.assertEqual(result.returncode, 1)
         self.assertRegex(result.stderr, f"tools/site: .*{named}")
 
-    def test_it_has_the_references_the_linked_files_and_the_old_addresses(self):
+    def test_it_has_the_references_the_linked_files_and_the_printed_paths(self):
         result = self.build({})
         self.assertEqual(result.returncode, 0, result.stderr)
         index = json.loads(self.text("search/search_index.json"))["docs"]
@@ -93,8 +92,7 @@ class Site(TreeCase):
         self.assertIn('href="conf.d/a.conf.html"', self.text("tools/gateways/nginx/index.html"))
         self.assertEqual(self.text("tools/gateways/nginx/conf.d/a.conf"), "auth_request")
         self.assertEqual(list(self.site.rglob("root.key*")), [])
-        self.assertIn('href="../operate/backup.html"', self.text("docs/backup.md/index.html"))
-        self.assertIn('href="operate/backup.html"', self.text("docs/backup.html"))
+        self.assertIn('href="../backup.html"', self.text("docs/operate/backup.md/index.html"))
         self.assertNotRegex(self.text("index.html"), r'<(link|script|img)[^>]*"(https?:)?//')
 
     def test_a_split_page_forwards_its_old_anchors(self):
