@@ -26,7 +26,6 @@
 #include "ledger/policy/imported_customers.hpp"
 #include "ledger/policy/membership.hpp"
 #include "ledger/policy/recount.hpp"
-#include "ledger/rules/admin_grants.hpp"
 #include "ledger/rules/overloaded.hpp"
 
 #include <algorithm>
@@ -64,15 +63,7 @@ Result<Decision> decision_on(const Circumstances& given, const SetTokenKey& comm
     return stated(TokenKeySet{command.public_key});
 }
 
-// Older programs can read such an event, but would refuse the key and compute other feeds.
-bool grants_check_scope(const Draft& event) {
-    const auto* created = std::get_if<KeyCreated>(&event.body);
-    const auto* scoped = std::get_if<KeyScoped>(&event.body);
-    return event.workspace == system_slug && (created || scoped) &&
-           std::ranges::count(created ? created->scopes : scoped->after, check_scope) > 0;
-}
-
-Result<Decision> decision_on(const Circumstances& given, const RecordHistoryReads& command) {
+Result<Decision> decision_on(const Circumstances&, const RecordHistoryReads& command) {
     Decision decision;
     const auto record = [&](const auto& fact) {
         decision.events.push_back({.workspace = std::string(system_slug),
@@ -80,9 +71,7 @@ Result<Decision> decision_on(const Circumstances& given, const RecordHistoryRead
                                    .body = fact});
     };
     std::ranges::for_each(command.reads, record);
-    // After a restore, the format may be older than the node knew. Requests must not move it.
-    if (given.state.formats().records_requests())
-        std::ranges::for_each(command.requests, record);
+    std::ranges::for_each(command.requests, record);
     return decision;
 }
 
@@ -103,21 +92,10 @@ Result<Decision> decide_command(const Circumstances& given) {
     Result<Decision> decision = std::visit(
         [&](const auto& command) { return decision_on(given, command); }, given.submission.command);
     if (!decision) return decision;
-    // A restore repeats erasures on a backup, whose nodes may have run an older program.
-    if (!given.authority && std::holds_alternative<EraseValues>(given.submission.command))
-        return decision;
     bill_successor(given, decision->events);
     TRY(keep_membership(given, decision->events));
-    if (given.state.formats().agreed < FormatRaised::event_kind.format &&
-        std::ranges::any_of(decision->events, grants_check_scope))
-        decision->events.push_back(on_ledger_stream(FormatRaised{}));
-    // A new event or field waits for the upgrade, even if its rule forgets to ask. Up to format 3
-    // the rules decide, since some of them make exceptions.
-    for (const Draft& event : decision->events) {
-        const std::uint32_t format = format_of(event.body);
-        if (format <= limits_format) continue;
-        if (format > given.state.formats().agreed) TRY(require_format(given, format));
-    }
+    // A new event or field waits for the upgrade, even if its rule forgets to ask.
+    for (const Draft& event : decision->events) TRY(require_format(given, format_of(event.body)));
     return decision;
 }
 
@@ -128,9 +106,18 @@ void add_admission_events(const Circumstances& given, std::vector<Draft>& events
         keep_erased_blocks(given, *erase, events);
 }
 
+// The rules assume a format that is written, so all else waits until the ledger has one. Only the
+// start that begins a new ledger comes before its FormatRaised: see NodeFormats::requests_since.
+bool may_decide(const LedgerView& state, const Command& command) {
+    return state.formats().agreed >= ledger_format_oldest_written ||
+           std::holds_alternative<RaiseFormat>(command) ||
+           (std::holds_alternative<RecordStart>(command) && state.next_seq() == 0);
+}
+
 }  // namespace
 
 Result<Decision> decide(LedgerView& state, const Submission& submission, Timestamp now) {
+    if (!may_decide(state, submission.command)) return Rejection{Refusal::upgrade_unfinished};
     if (!submission.authority) {
         const Circumstances given{state, submission, now};
         Result<Decision> decision = decide_command(given);

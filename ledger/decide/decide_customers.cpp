@@ -79,7 +79,6 @@ Result<Decision> decision_on(const Circumstances& given, const SetCustomer& comm
     if (command.mode == SetCustomer::Mode::update || owner.empty())
         return Rejection{Refusal::customer_not_found};
     if (given.submission.if_match) return Rejection{Refusal::stale_revision};
-    TRY(require_format(given, membership_format));
     SetCustomer tidy = command;
     tidy.owner = owner;
     const Holdings held = TRY(holdings_of(given, command.workspace, owner));
@@ -97,7 +96,6 @@ Result<Decision> decision_on(const Circumstances& given, const CloseAccount& com
         return Rejection{Refusal::stale_revision};
     Decision decision;
     if (account->is_closed()) return decision;
-    TRY(require_format(given, membership_format));
     decision.is_partial = given.state.any_key_in(*account, [&](const KeyState& key) {
         if (!key.revoked_at) decision.events.push_back(on_key_stream(key, KeyRevoked{key.id}));
         return decision.events.size() == items_per_command_max;
@@ -120,7 +118,6 @@ Result<Decision> decision_on(const Circumstances& given, const AdoptCustomers& c
     constexpr std::size_t owners_max = 100, events_max = 1000;
     TRY(workspace_of(given, command.workspace));
     if (command.workspace == system_slug) return Rejection{Refusal::workspace_reserved};
-    if (!command.is_dry_run) TRY(require_format(given, membership_format));
     Decision decision;
     std::set<std::string> seen;
     for (const std::string& text : command.owners) {

@@ -128,7 +128,7 @@ Result<Decision> decision_on(const Circumstances& given, const StartEdge& comman
     Decision decision;
     if (is_running && last->boot == start.boot && last->group == start.group) return decision;
     if (last && last->boot >= start.boot) return Rejection{Refusal::edge_run_ended};
-    if (format_read_by_edge(format_in_version(start.version)) < given.state.formats().agreed)
+    if (format_in_version(start.version) < given.state.formats().agreed)
         return Rejection{Refusal::node_too_old};
     if (!is_running && edges.running.size() >= running_edges_max)
         return Rejection{Refusal::too_many_edges, "", {std::to_string(running_edges_max)}};

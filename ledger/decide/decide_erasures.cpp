@@ -108,7 +108,7 @@ std::vector<Draft> erasures(const EraseValues& command, std::uint64_t next_seq) 
     }
     end_event_with(1);
     if (events.empty() || command.session_marks.empty()) return events;
-    // As a reason, the marks need no new format, and stay out of exports and archives.
+    // As a reason, the marks stay out of exports and archives.
     events.push_back(on_ledger_stream(ValuesErased()));
     events.back().reason = "marks for portal sessions:" + command.session_marks;
     return events;
@@ -118,10 +118,6 @@ std::vector<Draft> erasures(const EraseValues& command, std::uint64_t next_seq) 
 
 // The values go first: so a reason that was given for the revocations stays.
 Result<Decision> decision_on(const Circumstances& given, const EraseValues& command) {
-    // Without an owner it is a ledger that was restored, and whoever did that can read it.
-    if (!command.owner.empty() || given.authority)
-        TRY(require_format(given,
-                           command.values.empty() ? retention_format : erased_values_format));
     const LivingKeys living = TRY(living_keys(given, command));
     if (living.working > 0 && command.living == ErasedKeys::refused)
         return Rejection{Refusal::owner_has_keys, "/keys", {std::to_string(living.working)}};

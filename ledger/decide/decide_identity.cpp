@@ -59,7 +59,7 @@ bool is_recovered_root(const Circumstances& given, const KeyState& key) {
     return created && created->actor.kind == ActorKind::system;
 }
 
-// The notice needs format 4, which a recovery alone must not force on a ledger.
+// A recovery alone raises no notices: somebody must have set up identities, or asked for them.
 bool watches_break_glass(const LedgerView& state) {
     return state.identity().revision > 0 ||
            std::ranges::any_of(*state.ledger_state().webhooks, [](const auto& webhook) {

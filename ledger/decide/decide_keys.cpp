@@ -118,14 +118,10 @@ Result<void> require_room(const KeySettings& settings, const std::vector<std::st
                      {std::to_string(bytes) + " > " + std::to_string(document_bytes_max)}};
 }
 
-// Refuses settings that some node can't read yet.
-Result<void> require_readable(const Circumstances& given, const std::optional<QuotaLimit>& quota,
-                              const FormatNeed& need) {
-    if (quota && quota->lease && given.state.formats().agreed < quota_leases_format)
-        return Rejection{Refusal::upgrade_unfinished, "/quota/lease"};
-    std::string pointer;
-    if (!need.field.empty()) pointer.append("/").append(need.field);
-    return require_format(given, need.format, std::move(pointer));
+// decide() would refuse the event too, but couldn't name the field.
+Result<void> require_readable_overage(const Circumstances& given, const auto& fact) {
+    if (format_of(fact) != quota_overage_format) return {};
+    return require_format(given, quota_overage_format, "/quota/overage");
 }
 
 // Keys of `system` administer the ledger: they are neither public nor a customer's. `settings` are
@@ -189,7 +185,7 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
     if (is_identity(command.origin)) TRY(require_new_identity(given, command));
     TRY(require_room(command.settings, command.scopes));
     TRY(require_fit_for(given, workspace.slug, settings, whole));
-    TRY(require_readable(given, settings.quota, format_need(created)));
+    TRY(require_readable_overage(given, created));
     if (given.state.key_of_digest(command.digest))
         return Rejection{Refusal::digest_taken, digest_field(command)};
     return on_new_key_stream(workspace.slug, std::move(created));
@@ -359,7 +355,7 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeKey& comman
         changed = difference(key->settings, after);
     }
     TRY(require_fit_for(given, key->workspace, changed.after, after));
-    TRY(require_readable(given, changed.after.quota, format_need(changed)));
+    TRY(require_readable_overage(given, changed));
     if (changed.has(Setting::expires_at))
         TRY(require_lifetime(after));
     else if (changed.has(Setting::not_before))
@@ -387,7 +383,6 @@ Result<Decision> decision_on(const Circumstances& given, const CreditKey& comman
     if (command.withdraws) return withdraw_credits(given, *key, command.units);
     const auto& quota = key->quota();
     if (!quota) return no_quota_to_credit(*key, meter);
-    TRY(require_format(given, KeyCredited::event_kind.format));
     const std::int64_t held = quota_balance(*quota, given.state.use(key->id), given.now).credits;
     if (std::cmp_greater(command.units, std::min(credits_max - held, credits_max)))
         return Rejection{Refusal::too_many_credits, "/units", {std::to_string(credits_max)}};
@@ -418,7 +413,7 @@ Result<Decision> decision_on(const Circumstances& given, const RotateKey& comman
 }
 
 // No event ends secrets alone. A rotation ends all older ones, and one to the token that the key
-// has already changes nothing else: older programs can read it too.
+// has already changes nothing else.
 Result<Decision> decision_on(const Circumstances& given, const RetireSecrets& command) {
     const KeyState* key = TRY(key_with_token(given, command.key));
     const Secret& current = key->secrets.back();

@@ -129,19 +129,17 @@ Result<Decision> decision_on(const Circumstances& given, const RecordStop& comma
     return decision;
 }
 
-Result<Decision> decision_on(const Circumstances& given, const RecordSettings& command) {
+Result<Decision> decision_on(const Circumstances&, const RecordSettings& command) {
     if (!are_sound_settings(command.stated.settings)) return Rejection{Refusal::edge_refused};
     Decision decision;
-    if (given.state.formats().records_requests())
-        decision.events.push_back(on_ledger_stream(command.stated));
+    decision.events.push_back(on_ledger_stream(command.stated));
     return decision;
 }
 
-// decide() refuses the event while a node or light edge can't read it.
+// decide() asks require_format() whether the nodes and light edges must read the event first.
 Result<Decision> decision_on(const Circumstances& given, const RaiseFormat& command) {
+    const FormatRaised raised{std::max(command.format, ledger_format_oldest_written)};
     Decision decision;
-    FormatRaised raised;
-    if (command.format > raised.format()) raised.later_format = command.format;
     if (given.state.formats().agreed < raised.format())
         decision.events.push_back(on_ledger_stream(raised));
     return decision;

@@ -37,8 +37,7 @@ Result<Decision> plan_event(const Circumstances& given, const std::string& works
                 .action = action,
                 .before = before.terms,
                 .after = after};
-    set.recounts_overrides = action == PlanAction::changed && !before.terms.quota && after.quota &&
-                             given.state.formats().agreed >= customer_terms_format;
+    set.recounts_overrides = action == PlanAction::changed && !before.terms.quota && after.quota;
     if (set.recounts() && after.quota && after.quota->is_calendar())
         set.ends = ends_for_all_anchors(given, *after.quota);
     Decision decision;

@@ -41,10 +41,7 @@ void return_beside(Decision& decision, const Circumstances& given, const KeyStat
 
 }  // namespace
 
-// Until all nodes can read leases, who leads decides each check of such a key, as of any other
-// quota.
 Result<Decision> decision_on(const Circumstances& given, const LeaseQuota& command) {
-    if (given.state.formats().agreed < quota_leases_format) return Decision{};
     const KeyState* key = given.state.key(command.key);
     if (!key || status_of(*key, given.now) != KeyStatus::active) return Decision{};
     const KeyState* account = key->is_account() ? key : account_of(given.state, *key);

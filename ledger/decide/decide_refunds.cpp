@@ -3,7 +3,6 @@
 #include "ledger/policy/billing.hpp"
 #include "ledger/policy/customer_calendar.hpp"
 #include "ledger/policy/customer_meters.hpp"
-#include "ledger/policy/recount.hpp"
 #include "ledger/policy/settlement.hpp"
 #include "ledger/policy/spending.hpp"
 #include "ledger/policy/terms_span.hpp"
@@ -19,7 +18,6 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-constexpr std::uint32_t unrestored_refunds_format = 5;
 static_assert(cost_max <= std::numeric_limits<decltype(UseRow::refunded)>::max());
 
 // Gives back as many of the units as the payer's quota has counted in the last window that it used.
@@ -31,7 +29,7 @@ UseRow counted_refund_row(const Circumstances& given, const KeyState& payer, std
         const std::uint64_t recredited =
             std::min({units, std::max(use.beyond_limit, debt_of(use)), room});
         row.recredited = static_cast<std::uint32_t>(recredited);
-        state_spent_credits(given, payer, use.credits, use.credits + row.recredited, row);
+        state_spent_credits(payer, use.credits, use.credits + row.recredited, row);
         units = std::min(units, recredited + use.quota_spent);
     }
     row.refunded = static_cast<std::uint32_t>(units);
@@ -52,8 +50,8 @@ bool counts_only_own_units(const Circumstances& given, const KeyState& key) {
     return !key.is_account() && !key.quota()->lease && given.state.quota_leases(key.id).empty();
 }
 
-bool states_split(const Circumstances& given, const KeyState* payer) {
-    return payer != nullptr && payer->is_customer() && given.state.formats().agreed >= split_format;
+bool is_customer(const KeyState* payer) {
+    return payer != nullptr && payer->is_customer();
 }
 
 // Whoever paid for a check at that time, even if the key has moved since.
@@ -76,7 +74,7 @@ std::uint64_t recorded_part(const Circumstances& given, const KeyState& key, con
     const auto& founder = payer.settings.resource;
     question.in_account = payer.id != key.id && !(founder && founder->id == to_text(key.id));
     // An opening bill has what the key had used before it joined.
-    if (question.in_account && states_split(given, &payer) &&
+    if (question.in_account && payer.is_customer() &&
         key.created_at < payer.settings.customer_since) {
         const KeyState* first =
             account_of_check(given, key, *payer.settings.customer_since - Duration(1));
@@ -90,8 +88,7 @@ std::uint64_t recorded_part(const Circumstances& given, const KeyState& key, con
 // quota hasn't counted them.
 RestingDebt resting_part(const Circumstances& given, const KeyState& key, const KeyState& payer,
                          std::uint64_t units, std::optional<Timestamp> check = {}) {
-    if (payer.revision == 1 || payer.is_customer() || given.state.formats().agreed < split_format)
-        return {};
+    if (payer.revision == 1 || payer.is_customer()) return {};
     const DecisionHistory& history = given.state.history();
     RestingDebt debt =
         resting_debt(history.units({.key = payer.id, .asked = UnitsAsked::changes}).changes);
@@ -131,42 +128,11 @@ void extend_refund(UseRow& row, std::uint64_t units) {
     row.refunded += row.unrestored;
 }
 
-// Format 4 can't store `unrestored`. There the quota gets all units, and then counts those again.
-void restate_in_format_4(const Circumstances& given, const KeyState& key,
-                         std::vector<Draft>& events) {
-    UseRow& row = std::get<KeysUsed>(events.front().body).rows.front();
-    const std::uint64_t unrestored = std::exchange(row.unrestored, 0);
-    if (!key.quota()) return;
-    const KeyUse use = given.state.use(key.id);
-    const std::uint64_t wanted = use.quota_spent - (row.refunded - unrestored - row.recredited);
-    const std::uint64_t counted = wanted - std::min(wanted, unrestored);
-    if (!is_window_over(*key.quota(), use.quota_window, given.now))
-        correct_count(given, key, use.quota_window, counted, wanted, events);
-}
-
-// The customer's row of a refund to `key`, which may be the customer itself. The counts are the
-// customer's, so it takes their newest units, whichever key has used them.
-UseRow customers_refund_row(const Circumstances& given, const KeyState& key,
-                            const KeyState& customer, std::uint64_t units) {
-    UseRow row = restoring_row(given, customer, customer, units);
-    std::uint64_t in_period = row.refunded;
-    const auto& quota = customer.quota();
-    if (!quota || !has_same_windows(*quota, billing_calendar(customer)))
-        in_period =
-            recorded_part(given, customer, customer, units, billing_period_start(given, customer));
-    extend_refund(row, units);
-    row.billed = {.environment = key.is_customer() ? std::string() : key.environment,
-                  .refunded = static_cast<std::uint32_t>(in_period),
-                  .refunded_late = static_cast<std::uint32_t>(units - in_period)};
-    return row;
-}
-
-// The first row is the key's, and the last one is its account's, if it has one that pays.
+// The first row is the key's, and the last one is its plain account's, if that has a quota.
 Decision refund_decision(const Circumstances& given, const KeyState& key,
                          std::vector<UseRow> rows) {
     const UseRow& last = rows.back();
     std::uint32_t earlier = std::max(rows.front().unrestored, last.unrestored);
-    if (last.billed) earlier = std::max(earlier, last.billed->refunded_late);
     // A plain account's row has only the units of its current window.
     if (!key.quota()) earlier = std::max(earlier, rows.front().refunded - last.refunded);
     Decision decision = billed(given, std::move(rows));
@@ -239,7 +205,6 @@ Result<Decision> refund_customers_check(const Circumstances& given, const KeySta
 // Zero unless the key still has that many units at the time of the check.
 Timestamp time_of_units(const Circumstances& given, const KeyState& key, std::uint64_t units,
                         Timestamp time, const std::string& meter = {}) {
-    if (given.state.formats().agreed < split_format) return {};
     UnitsQuestion question{.key = key.id, .since = earliest_row_of(time), .enough = units};
     question.asked = UnitsAsked::lots;
     question.filter.until = time;
@@ -257,7 +222,7 @@ bool was_customer_at(const KeyState& payer, Timestamp time) {
 // change has answered under the former terms, which may have had no quota to count them.
 bool is_billed_since_change(const Circumstances& given, const KeyState& payer, std::uint64_t units,
                             const ShownCheck& check) {
-    if (!states_split(given, &payer) || !payer.quota()) return false;
+    if (!payer.is_customer() || !payer.quota()) return false;
     const Timestamp change = terms_span_of(given, payer, check).first;
     if (change == Timestamp{}) return false;
     const Timestamp window = window_start(given, payer, *payer.quota(), check.time);
@@ -303,18 +268,8 @@ Result<Decision> take_check_back(const Circumstances& given, const KeyState& key
     if (account && (account->is_customer() || account->quota()))
         rows.push_back(TRY(taken_back_row(given, *account, units, check)));
     for (UseRow& row : rows) row.used_at = used_at;
-    if (states_split(given, account))
+    if (is_customer(account))
         return refund_customers_check(given, key, *account, rows.front(), check);
-    if (account && account->is_customer()) {
-        // A refund to the customer itself may have covered the same units. It can't have covered a
-        // check from before the owner became a customer, which is only on the opening bill.
-        if (was_customer_at(*account, check.time) &&
-            recorded_part(given, *account, *account, units) < units)
-            return Rejection{Refusal::check_not_recorded};
-        BilledUse& bill = rows.back().billed.emplace(BilledUse{key.environment});
-        const bool is_late = check.time < billing_period_start(given, *account);
-        (is_late ? bill.refunded_late : bill.refunded) = rows.back().refunded;
-    }
     return billed(given, std::move(rows));
 }
 
@@ -322,33 +277,19 @@ Result<Decision> refund_of_key(const Circumstances& given, const RefundKey& comm
     const KeyState* key = TRY(key_to_bill(given, command.key));
     // An admin key could lift its own quota.
     if (key->workspace == system_slug) return Rejection{Refusal::workspace_reserved};
-    TRY(require_format(given, refunds_format));
-    // Format 4 can't tell the bill from the quota, so there a receipt takes the newest units.
-    if (command.receipt && given.state.formats().agreed >= unrestored_refunds_format)
-        return take_check_back(given, *key, command.cost, *command.receipt);
+    if (command.receipt) return take_check_back(given, *key, command.cost, *command.receipt);
     const KeyState* account = account_of(given.state, *key);
-    const bool has_customer = account && account->is_customer();
     const bool account_pays = account && account->quota();
-    const KeyState& payer = has_customer || (account_pays && !key->quota()) ? *account : *key;
+    const KeyState& payer =
+        is_customer(account) || (account_pays && !key->quota()) ? *account : *key;
 
     const std::uint64_t cost = terms_of(given.state, *key).cost_of(command.cost);
-    if (states_split(given, &payer)) return refund_customer(given, *key, payer, cost);
-    std::uint64_t units = recorded_part(given, *key, payer, cost);
-    if (key->is_customer())
-        return refund_decision(given, *key, {customers_refund_row(given, *key, *key, units)});
-    // A refund to the customer itself may have covered the same units.
-    if (has_customer) units = recorded_part(given, *account, *account, units);
-    if (command.receipt && units < command.cost) return Rejection{Refusal::check_not_recorded};
+    if (payer.is_customer()) return refund_customer(given, *key, payer, cost);
+    const std::uint64_t units = recorded_part(given, *key, payer, cost);
     std::vector rows{restoring_row(given, *key, *key, units)};
     extend_refund(rows.front(), units);
-    if (has_customer)
-        rows.push_back(customers_refund_row(given, *key, *account, units));
-    else if (account_pays)
-        rows.push_back(restoring_row(given, *key, *account, units));
-    Decision decision = refund_decision(given, *key, std::move(rows));
-    if (given.state.formats().agreed < unrestored_refunds_format)
-        restate_in_format_4(given, *key, decision.events);
-    return decision;
+    if (account_pays) rows.push_back(restoring_row(given, *key, *account, units));
+    return refund_decision(given, *key, std::move(rows));
 }
 
 // Nearly always the payer hasn't changed since the check, and no history is read.
@@ -374,12 +315,12 @@ Result<Decision> refund_of_check(const Circumstances& given, std::span<const Use
         const bool is_counted = !quota || window_number(*quota, row.last, row.window) == window;
         const std::uint64_t counted = is_counted ? row.cost - resting_part(given, row).units : 0;
         UseRow& refund = rows.emplace_back(counted_refund_row(given, *payer, counted));
-        if (counted < row.cost && given.state.formats().agreed >= unrestored_refunds_format)
-            extend_refund(refund, row.cost);
+        if (counted < row.cost) extend_refund(refund, row.cost);
         // An application may have refunded the units already.
         if (refund.refunded == 0) return Decision{};
-        if (given.state.formats().agreed >= split_format) refund.used_at = row.first;
+        refund.used_at = row.first;
         if (!row.billed) continue;
+        // The check is from before format 6, so its bill has no split.
         BilledUse& bill = refund.billed.emplace(BilledUse{row.billed->environment});
         const bool is_late = row.first < billing_period_start(given, *payer);
         (is_late ? bill.refunded_late : bill.refunded) = refund.refunded;
@@ -387,10 +328,9 @@ Result<Decision> refund_of_check(const Circumstances& given, std::span<const Use
     if (rows.empty()) return Decision{};
     // An adoption may have put the check on an opening bill since.
     const KeyState& key = *given.state.key(rows.front().key);
-    if (!rows.back().billed && states_split(given, account_of(given.state, key))) {
+    if (!rows.back().billed && is_customer(account_of(given.state, key))) {
         const Timestamp time = charged.front().first;
-        if (const KeyState* adopter = account_of_check(given, key, time);
-            states_split(given, adopter))
+        if (const KeyState* adopter = account_of_check(given, key, time); is_customer(adopter))
             return refund_customers_check(given, key, *adopter, rows.front(), {time, true});
     }
     return billed(given, std::move(rows));
@@ -409,7 +349,6 @@ std::uint64_t recorded_part(const Circumstances& given, const KeyState& key,
 // Adds the meters to a refund of `cost`, which is the first of the events.
 Result<void> refund_meters(const Circumstances& given, const RefundKey& command,
                            std::vector<Draft>& events) {
-    if (given.state.formats().agreed < meters_format) return {};
     std::vector<UseRow>& rows = std::get<KeysUsed>(events.front().body).rows;
     const KeyState& key = *given.state.key(command.key);
     const KeyState* customer = rows.back().billed ? given.state.key(rows.back().key) : nullptr;
@@ -482,7 +421,6 @@ Result<Decision> decision_on(const Circumstances& given, const RefundKey& comman
 }
 
 Result<Decision> refund_check(const Circumstances& given, std::span<const UseRow> charged) {
-    TRY(require_format(given, refunds_format));
     Decision decision = TRY(refund_of_check(given, charged));
     if (decision.events.empty()) {
         const auto counts = [](const UseRow& row) {

@@ -57,7 +57,6 @@ std::size_t stated_bytes(const StatedUse& row) {
 }
 
 Result<Decision> decision_on(const Circumstances& given, const SetRetention& command) {
-    TRY(require_format(given, retention_format));
     const RetentionState& now = given.state.retention();
     const auto& if_match = given.submission.if_match;
     if (if_match && *if_match != now.revision) return Rejection{Refusal::stale_revision};
@@ -80,7 +79,6 @@ Result<Decision> decision_on(const Circumstances& given, const SummarizeUsage& c
     std::size_t bytes = part.runs.size() * stated_run_bytes, fitting = 0;
     for (StatedUse& row : part.rows) {
         row.use = given.state.use(row.key);
-        if (given.state.formats().agreed < refunds_format) row.use.beyond_limit = 0;
         row.leases = given.state.quota_leases(row.key);
         bytes += stated_bytes(row);
         if (bytes > summary_part_bytes_max) break;
@@ -111,7 +109,6 @@ Result<Decision> decision_on(const Circumstances& given, const RemoveDetails& co
 }
 
 Result<Decision> decision_on(const Circumstances& given, const ConfirmArchive& command) {
-    TRY(require_format(given, retention_format));
     // Nobody can have archived what is not there yet.
     if (command.archived.until > given.state.next_seq())
         return Rejection{Refusal::stale_revision, "/until"};

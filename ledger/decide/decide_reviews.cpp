@@ -41,11 +41,6 @@ std::uint64_t last_access_change(const LedgerView& state, const KeyState& key) {
     return access_changed_at(key, account, *state.workspace(key.workspace), state.identity());
 }
 
-// A review never moves the ledger to this format.
-bool can_state_rules(const Circumstances& given) {
-    return given.state.formats().agreed >= reviewed_rules_format;
-}
-
 // Returns what the event must state about a key that is kept.
 Result<std::optional<EffectiveAccess>> check_keeping(const Circumstances& given,
                                                      const DecideReview& command,
@@ -57,12 +52,8 @@ Result<std::optional<EffectiveAccess>> check_keeping(const Circumstances& given,
     if (last_access_change(given.state, key) > command.checked_at)
         return Rejection{Refusal::stale_revision};
     const auto found = command.effective.find(key.id);
-    if (found != command.effective.end()) {
-        if (can_state_rules(given)) return std::optional(found->second);
-        if (has_outdated_role(key, found->second))
-            return Rejection{Refusal::role_outdated, place + "/keyId", {to_text(key.id)}};
-    }
-    return std::optional<EffectiveAccess>();
+    if (found == command.effective.end()) return std::optional<EffectiveAccess>();
+    return std::optional(found->second);
 }
 
 // Whether the signer caused the event, or a credential that came from them. True if unreadable.
@@ -84,7 +75,7 @@ Result<void> check_signing(const Circumstances& given, const Review& review,
         if (!key.revoked_at && last_access_change(given.state, key) > checked_at)
             return Rejection{Refusal::stale_revision};
     }
-    if (review.workspace != system_slug || !can_state_rules(given)) return {};
+    if (review.workspace != system_slug) return {};
     if (command.rule_revisions != rule_revisions(given.state.identity(), given.state.edges()))
         return Rejection{Refusal::stale_revision};
     if (command.are_rules_widened) return Rejection{Refusal::rules_widened, "/rulesAsOf"};

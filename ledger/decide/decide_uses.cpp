@@ -97,7 +97,7 @@ UseRow row_of(const Circumstances& given, const UseKey& command, const AskedKey&
     row.scope = joined(command.scopes);
     if (command.resource) row.resource = command.resource->kind + '/' + command.resource->id;
     if (command.record_address && command.address) row.address = to_text(*command.address);
-    row.derived = command.derived && given.state.formats().agreed >= derived_uses_format;
+    row.derived = command.derived;
     row.count = 1;
     row.spent = command.is_further ? 0 : 1;
     if (command.meters.empty() && row.cost == command.cost) return row;
@@ -153,7 +153,6 @@ Result<Decision> decision_on(const Circumstances& given, const UseKey& command) 
 
 Result<Decision> decision_on(const Circumstances& given, const ChargeKey& command) {
     const KeyState* key = TRY(key_to_bill(given, command.key));
-    TRY(require_format(given, limits_format));
     TRY(require_meters_of(given, *key, command.meters));
     const KeyTerms terms = terms_of(given.state, *key);
     std::vector rows{spending_row(given, *key, terms.cost_of(command.cost))};
@@ -186,16 +185,11 @@ Result<Decision> decision_on(const Circumstances& given, const RecordUses& comma
         std::ranges::stable_sort(sorted, {}, &UseRow::key);
         rows = sorted;
     }
-    // After a restore, the ledger may have an older format than the node knew. Then the checks
-    // count as usage only.
-    const bool charges =
-        given.state.formats().agreed >= overdrafts_format && !rows.empty() &&
-        (given.state.has_customers() || std::ranges::any_of(rows, &UseRow::overdrawn));
-    const bool marks = given.state.formats().agreed >= derived_uses_format &&
-                       std::ranges::any_of(rows, &UseRow::derived);
-    const bool meters = given.state.formats().agreed >= meters_format &&
-                        std::ranges::any_of(rows, [](const UseRow& row) { return !!row.meters; });
-    const std::size_t widening = charges || marks || meters ? row_widening_bytes : 0;
+    const bool charges = !rows.empty() && (given.state.has_customers() ||
+                                           std::ranges::any_of(rows, &UseRow::overdrawn));
+    const auto is_wide = [](const UseRow& row) { return row.derived || row.meters; };
+    const std::size_t widening =
+        charges || std::ranges::any_of(rows, is_wide) ? row_widening_bytes : 0;
     std::size_t expected_until = 0;
     KeysUsed used{.flush = flush, .rows = {}};
     std::size_t used_bytes = 0;
@@ -229,9 +223,7 @@ Result<Decision> decision_on(const Circumstances& given, const RecordUses& comma
             row.total = total;
             row.prev_seq = prev_seq;
             hold_to_ledger_time(row, given.now);
-            row.overdrawn = charges && row.overdrawn && row.is_valid_check() && row.cost > 0;
-            row.derived = marks && row.derived;
-            if (!meters) row.meters = {};
+            row.overdrawn = row.overdrawn && row.is_valid_check() && row.cost > 0;
             used_bytes += bytes;
         }
     }

@@ -58,8 +58,6 @@ Result<Decision> decision_on(const Circumstances& given, const CreateWebhook& co
     WebhookSet set = command.webhook;
     assert(set.types != 0 && !given.state.ledger_state().webhooks->contains(set.webhook));
     if (!set.of_workspace.empty()) TRY(workspace_of(given, set.of_workspace));
-    if (read_by_all(given.state.formats(), given.state.nodes()) < webhooks_format)
-        return Rejection{Refusal::upgrade_unfinished};
     TRY(require_webhook_room(given, set.of_workspace));
     set.after = given.state.next_seq();
     return webhook_decision(given, set);

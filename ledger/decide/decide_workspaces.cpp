@@ -87,12 +87,6 @@ Draft on_ledger(const WorkspaceDocument& document, EventBody body) {
             .body = std::move(body)};
 }
 
-// What older programs can't read.
-Result<void> require_readable(const Circumstances& given, const WorkspaceDocument& document) {
-    const FormatNeed need = format_need(document);
-    return require_format(given, need.format, std::string("/").append(need.field));
-}
-
 // Only its name and language: anything else could lock its own administrators out.
 bool keeps_system_usable(const WorkspaceDocument& before, WorkspaceDocument after) {
     after.name = before.name;
@@ -153,7 +147,6 @@ Result<Decision> decision_on(const Circumstances& given, const CreateWorkspace& 
     }
     TRY(require_valid_workspace(nullptr, document));
     TRY(require_default_plan(document, Plans()));
-    TRY(require_readable(given, document));
     Decision decision;
     decision.events.push_back(on_ledger(document, WorkspaceCreated{document}));
     return decision;
@@ -177,7 +170,6 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeWorkspace& 
     if (std::ranges::any_of(before.environments, is_removed)) {
         TRY(require_environments_of_keys(given, after));
     }
-    TRY(require_readable(given, after));
     Decision decision;
     decision.events.push_back(on_ledger(after, WorkspaceChanged{before, after}));
     return decision;

@@ -161,10 +161,7 @@ public:
         std::vector<UseRow>& last = drafted_rows(events.back());
         last.reserve(last.size() + 2 * accounts_beside_keys_max);
         const bool has_customers = given_.state.has_customers();
-        const Timestamp removed_before =
-            given_.state.formats().agreed >= split_format
-                ? given_.state.retention().removal(Details::uses).before
-                : Timestamp::min();
+        const Timestamp removed_before = given_.state.retention().removal(Details::uses).before;
         std::vector<Bill> of_keys;
         for (Draft& event : events) {
             for (UseRow& row : drafted_rows(event)) {
@@ -277,10 +274,9 @@ private:
             std::uint64_t beyond_limit = 0;
             if (takes_units || (quota && former && row.cost > 0 && !former->quota_at(row.first)))
                 beyond_limit = take(account, *quota, use, row, former);
-            if (account.is_customer())
+            if (account.is_customer()) {
                 row.billed = {
                     .environment = *bill.environment, .checks = checks.count, .units = checks.cost};
-            if (row.billed && given_.state.formats().agreed >= split_format) {
                 state_split(*row.billed, beyond_limit, credits);
                 meters.spend(checks, row.cost == 0 && is_free(account, bill), row, former);
                 if (checks.is_of_removed_day()) {
@@ -316,8 +312,7 @@ private:
     // An account's row that seems to be of an earlier window may be of one that has joined the
     // next.
     void follow_joined_window(const QuotaLimit& quota, const KeyUse& use, UseRow& row) {
-        if (row.window >= use.quota_window || row.count > 0 || quota.unit < CalendarUnit::week ||
-            given_.state.formats().agreed < split_format)
+        if (row.window >= use.quota_window || row.count > 0 || quota.unit < CalendarUnit::week)
             return;
         const KeyState& payer = *given_.state.key(row.key);
         // Only a join opens a window early, so a flush in those hours needn't read any history.
@@ -357,7 +352,7 @@ private:
             less_or_zero(row.cost, static_cast<std::uint64_t>(std::max<std::int64_t>(allowed, 0)));
         if (late) row.excess = std::min(row.excess, unpaid);
         take_overdrawn_units(use, row.window, row.cost, row.beyond_limit);
-        if (credits > 0) state_spent_credits(given_, payer, credits, use.credits, row);
+        if (credits > 0) state_spent_credits(payer, credits, use.credits, row);
         return beyond_limit;
     }
 

@@ -34,7 +34,6 @@ UseRow row_after_drafts(const Circumstances& given, const KeyId& account,
 }
 
 void bill_customer(const Circumstances& given, const KeyState& customer, BilledUse& bill) {
-    if (given.state.formats().agreed < split_format) return;
     const auto& quota = customer.quota();
     if (!quota) return state_split(bill, 0, 0);
     const auto [remaining, credits] =
@@ -46,7 +45,6 @@ void bill_customer(const Circumstances& given, const KeyState& customer, BilledU
 // The last row is the customer's, and has room for all balances of one check or charge.
 void spend_meters(const Circumstances& given, const KeyState& key, const KeyState& customer,
                   std::vector<UseRow>& rows) {
-    if (given.state.formats().agreed < meters_format) return;
     CustomerMeters meters(given, customer, given.state.use(customer.id));
     if (rows.front().count > 0) meters.read_nothing();
     const bool is_free = rows.front().cost == 0 && terms_of(given.state, key).is_free;
@@ -139,8 +137,7 @@ void opening_bill(const Circumstances& given, const KeyState& customer, const Ke
                             prepaid = std::min(credits, bill.units - owed);
         overage -= owed;
         credits -= prepaid;
-        if (given.state.formats().agreed >= split_format)
-            state_split(bill, owed + prepaid, static_cast<std::int64_t>(prepaid));
+        state_split(bill, owed + prepaid, static_cast<std::int64_t>(prepaid));
         rows.emplace_back().billed = bill;
     }
     append_bills(given, customer.id, std::move(rows), events);

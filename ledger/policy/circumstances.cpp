@@ -2,15 +2,16 @@
 
 #include "ledger/policy/last_administrator.hpp"
 
+#include <algorithm>
+
 namespace keyledger { inline namespace ledger {
 
 Result<void> require_format(const Circumstances& given, std::uint32_t format, std::string field) {
-    if (format == ledger_format_oldest) return {};
-    if (format <= given.state.formats().agreed) return {};
+    if (format <= std::max(given.state.formats().agreed, ledger_format_oldest_written)) return {};
     if (format > read_by_all(given.state.formats(), given.state.nodes()))
         return Rejection{Refusal::upgrade_unfinished, std::move(field)};
     for (const auto& [edge, run] : given.state.edges().running) {
-        if (format_read_by_edge(format_in_version(run.version)) >= format) continue;
+        if (format_in_version(run.version) >= format) continue;
         const std::string name = run.name.empty() ? std::to_string(edge) : run.name;
         return Rejection{Refusal::edge_too_old, std::move(field), {name, std::to_string(format)}};
     }

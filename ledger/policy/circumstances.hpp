@@ -38,7 +38,8 @@ inline Draft on_new_key_stream(std::string workspace, KeyCreated created) {
     return {.workspace = std::move(workspace), .stream = stream, .body = std::move(created)};
 }
 
-// Refuses an event of a format that some node can't read yet. `field` is what needs it.
+// Refuses an event of a format that some node or running edge can't read yet. `field` is what needs
+// it. The oldest written format waits for nobody, or one dead node would block the ledger for ever.
 Result<void> require_format(const Circumstances& given, std::uint32_t format,
                             std::string field = "");
 

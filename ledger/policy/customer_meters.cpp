@@ -558,7 +558,7 @@ std::vector<UseRow> CustomerMeters::state(UseRow* own, std::size_t own_rows) {
 
 const KeyState* customer_to_recount(const LedgerView& state, const UseKey& check, Timestamp now,
                                     bool only_bounded) {
-    if (state.formats().agreed < meters_format || !state.has_customers()) return nullptr;
+    if (!state.has_customers()) return nullptr;
     const KeyState* key = state.key_of_digest(check.digest);
     const KeyState* customer = key ? account_of(state, *key) : nullptr;
     if (!customer || customer->named_limits().empty()) return nullptr;

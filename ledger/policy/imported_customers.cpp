@@ -25,7 +25,6 @@ Result<void> import_customer(const Circumstances& given, const std::string& slug
                              std::map<std::string, KeySettings>& made, std::vector<Draft>& events) {
     if (slug == system_slug) return Rejection{Refusal::workspace_reserved};
     if (owner.empty()) return Rejection{Refusal::customer_required};
-    TRY(require_format(given, membership_format));
     const KeyState* customer = given.state.customer(slug, owner);
     if (customer && customer->is_closed()) return Rejection{Refusal::account_closed};
     if (customer || made.contains(owner)) {

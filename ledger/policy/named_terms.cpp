@@ -150,9 +150,8 @@ Result<void> require_overage_of_customers(const Circumstances& given, const std:
                has_same_windows(one.allowance, other.allowance) &&
                (one.overage > 0) == (other.overage > 0);
     };
-    if (given.state.formats().agreed < meters_format ||
-        (before.terms.quota.has_value() == after.quota.has_value() &&
-         std::ranges::equal(before.terms.named_limits, after.named_limits, is_alike)))
+    if (before.terms.quota.has_value() == after.quota.has_value() &&
+        std::ranges::equal(before.terms.named_limits, after.named_limits, is_alike))
         return {};
     std::vector<std::pair<KeyId, KeySettings>> displacing;
     given.state.each_key(workspace, [&](const KeyState& key) {
@@ -224,7 +223,6 @@ Result<void> require_valid_plan(const WorkspaceDocument& workspace, const PlanTe
 
 Result<void> require_valid_plan(const Circumstances& given, const WorkspaceDocument& workspace,
                                 const Plan& before, const PlanTerms& after) {
-    if (after.scopes) TRY(require_format(given, meters_format, "/scopes"));
     TRY(require_valid_plan(workspace, after, before.scopes.all()));
     const auto [keys, accounts, customers] = given.state.plan_users(workspace.slug, before.slug);
     if (accounts > 0) TRY(require_overage_of_customers(given, workspace.slug, before, after));
@@ -236,7 +234,8 @@ Result<void> require_valid_plan(const Circumstances& given, const WorkspaceDocum
                          pointer,
                          {std::to_string(keys), std::to_string(accounts - customers)}};
     }
-    return require_format(given, has_overage ? quota_overage_format : meters_format, pointer);
+    if (!has_overage) return {};
+    return require_format(given, quota_overage_format, pointer);
 }
 
 Result<void> require_plan_for_keys(const Plans& plans, const std::string& slug) {
@@ -277,7 +276,7 @@ Result<void> require_valid_own_terms(const Circumstances& given, const Workspace
             if (limit.is_main) most = limit.overage;
         const auto quota = cap.meter == cost_meter ? quota_under(terms, after) : std::nullopt;
         if (quota && quota->overage > 0) most = quota->overage;
-        // A portal session must neither learn of other meters, nor move the ledger's format.
+        // A portal session must not learn of other meters.
         if (given.customer() && !most)
             return Rejection{Refusal::unknown_meter, pointer, {cap.meter}};
         if (given.customer() && cap.units > *most)

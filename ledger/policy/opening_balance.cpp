@@ -59,7 +59,6 @@ Result<void> open_imported_balance(const Circumstances& given, std::size_t creat
     // Other systems also count the use of unlimited plans.
     if (!quota && !remaining && !settings.plan.empty()) return {};
     if (!quota) return Rejection{Refusal::no_quota, field};
-    TRY(require_format(given, limits_format, field));
     std::uint64_t units = remaining.value_or(quota->limit);
     if (used) units = std::min(units, less_or_zero(quota->limit, *used));
     const auto left = static_cast<std::int64_t>(units);
@@ -68,7 +67,7 @@ Result<void> open_imported_balance(const Circumstances& given, std::size_t creat
         const KeyState key = key_created_by(given, events[created]);
         const std::int64_t window = current_window(given, quota_of_new(given, events[created]), 0);
         correct_count(given, key, window, 0, quota->limit - units, events);
-        // Recounts, and the retention of released leaders, skip a key that has no row of use.
+        // Recounts skip a key that has no row of use.
         events.push_back(first_charge(given, events[created], created, 0, {left, 0}, 0));
         return {};
     }

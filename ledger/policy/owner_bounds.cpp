@@ -3,7 +3,6 @@
 #include "ledger/base/unicode.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/overloaded.hpp"
-#include "ledger/values/web_origin.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -17,13 +16,9 @@ Result<void> require_right(bool has_right, std::string field = "") {
     return {};
 }
 
-// Only the company may move its ledger to the format that origins of apps need.
 Result<void> require_portal_origins(const Circumstances& given,
                                     const std::vector<std::string>& origins) {
-    const bool keeps_format = given.state.formats().agreed >= app_origins_format ||
-                              std::ranges::none_of(origins, is_app_origin_pattern);
-    return require_right(given.customer()->may_set_origins && !origins.empty() && keeps_format,
-                         "/allowedOrigins");
+    return require_right(given.customer()->may_set_origins && !origins.empty(), "/allowedOrigins");
 }
 
 Result<void> require_portal_rotation(const Circumstances& given, Duration grace) {

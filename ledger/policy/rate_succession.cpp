@@ -49,10 +49,9 @@ void continue_rate_window(const Circumstances& given, std::span<const KeyState> 
     const KeyState* account = account_of(given.state, key);
     if (!rate || (account && is_within(account->rate_limit(), std::optional(*rate)))) return;
     const std::uint32_t places = places_to_continue(given, owned, key, *rate);
-    const bool can_state_places = given.state.formats().agreed >= limits_format;
-    if (can_state_places) open_rate_window(given, key.id, places, events);
+    open_rate_window(given, key.id, places, events);
     // A light edge allows its share of a new key's limit without asking for the count.
-    if (places < rate->limit || (can_state_places && given.state.edges().running.empty())) return;
+    if (places < rate->limit || given.state.edges().running.empty()) return;
     StatedSettings& settings = std::get<KeyCreated>(events[created].body).settings;
     const Timestamp next_window = std::min(window_end(given.now, rate->window), end_of(key));
     settings.not_before = std::max(settings.not_before, std::optional(next_window));

@@ -256,16 +256,12 @@ std::uint64_t open_named_overage(const KeyUse& use, Timestamp now) {
     return main && !main->has_ended(now) ? main->overage : 0;
 }
 
-bool states_balances(const Circumstances& given) {
-    return given.state.formats().agreed >= split_format;
-}
-
 // `use` is the balance after `events`, but without the `credited` units. Replaying their
 // KeyCredited lessens the debt anyway, so then only the rows that move the overage are missing.
 void pay_customers_debt(const Circumstances& given, const KeyState* payer,
                         const std::optional<QuotaLimit>& quota, const KeyUse& use,
                         std::vector<Draft>& events, std::uint64_t credited = 0) {
-    if (use.credits >= 0 || !payer->is_customer() || !states_balances(given)) return;
+    if (use.credits >= 0 || !payer->is_customer()) return;
     Settlement settlement(given, *payer, quota, use);
     settlement.pay_debt(credited);
     settlement.append_to(events, credited > 0 ? settlement.use() : use);
@@ -275,7 +271,7 @@ void pay_customers_debt(const Circumstances& given, const KeyState* payer,
 // event states how many, because a later recount must know that even after retention.
 void state_paid_debt(const Circumstances& given, KeyCredited& credited) {
     const KeyState* key = given.state.key(credited.key);
-    if (!key || key->is_customer() || !key->quota() || !states_balances(given)) return;
+    if (!key || key->is_customer() || !key->quota()) return;
     const std::int64_t left = quota_remaining(*key->quota(), given.state.use(key->id), given.now);
     if (left < 0) credited.spent = std::min(credited.units, static_cast<std::uint64_t>(-left));
 }
@@ -310,7 +306,7 @@ void recount_changed_key(const Circumstances& given, std::size_t place,
                                 : window_start(given, *key, *change.after, given.now);
     Recount recount(given, *key, change, use, start);
     if (!recount.is_needed()) return;
-    if (states_balances(given) && !is_balance_drafted(key->id, events)) {
+    if (!is_balance_drafted(key->id, events)) {
         changed.resting_debt = recount.debt_to_rest();
         return recount.append_balance(open_named_overage(use, given.now), events);
     }
@@ -318,8 +314,7 @@ void recount_changed_key(const Circumstances& given, std::size_t place,
     recount.append_lease(events);
 }
 
-// A PlanSet can't state one key's resting debt, or close its window. Where a recount needs that, it
-// adds a KeyChanged that changes no setting.
+// A PlanSet can't state one key's resting debt, so this adds a KeyChanged that changes no setting.
 void recount_after_plan(const Circumstances& given, const KeyState& key, const QuotaChange& change,
                         const KeyUse& use, std::uint64_t overage, std::vector<Draft>& events) {
     if (!gives_new_windows(change))
@@ -330,15 +325,9 @@ void recount_after_plan(const Circumstances& given, const KeyState& key, const Q
     if (!recount.is_needed()) return;
     KeyChanged own;
     own.key = key.id;
-    if (states_balances(given)) {
-        own.resting_debt = recount.debt_to_rest();
-        if (own.resting_debt > 0) events.push_back(on_key_stream(key, std::move(own)));
-        return recount.append_balance(overage, events);
-    }
-    own.plan_quota_before = change.before;
-    own.plan_quota_after = change.after;
-    if (recount.must_close_window()) events.push_back(on_key_stream(key, std::move(own)));
-    recount.append_lease(events);
+    own.resting_debt = recount.debt_to_rest();
+    if (own.resting_debt > 0) events.push_back(on_key_stream(key, std::move(own)));
+    recount.append_balance(overage, events);
 }
 
 // `seq` and `time` are those of the PlanSet, which an earlier command wrote if the recount is late.
@@ -392,7 +381,6 @@ void recount_plan(const Circumstances& given, const std::string& workspace, cons
 }
 
 void recount_quotas(const Circumstances& given, std::vector<Draft>& events) {
-    if (given.state.formats().agreed < quota_leases_format) return;
     const Command& command = given.submission.command;
     const std::size_t drafted = events.size();
     for (std::size_t i = 0; i < drafted; ++i) {

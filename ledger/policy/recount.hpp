@@ -7,9 +7,8 @@
 // the overage that can still be paid. A node that replays KeyChanged or PlanSet only carries both
 // over into the new window, because the event doesn't say when the units were used. A *recount* is
 // the leader's correction of that. It reads the usage that is recorded inside the new window, and
-// states the balance in QuotaRecounted. Below format 6, or if the command also moves the balance,
-// it states only the difference in the count. That is a lease or a return, which every released
-// program reads.
+// states the balance in QuotaRecounted. If the command also moves the balance, it states only the
+// difference in the count, as a lease or a return.
 //
 // The invariant is that the new count leaves out the units that are owed or that credits have paid,
 // so a recount never changes how a unit was paid. A customer's count has all the window's other

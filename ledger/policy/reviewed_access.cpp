@@ -87,11 +87,4 @@ std::uint64_t access_changed_at(const KeyState& key, const KeyState* account,
     return std::max(seq, identity.sso_seq);
 }
 
-bool has_outdated_role(const KeyState& key, const EffectiveAccess& effective) {
-    return key.origin == Origin::person && !key.suspended_at &&
-           !std::ranges::all_of(effective.grants, [&](const ReviewedGrant& grant) {
-               return is_grant_within(grant, listed_grant(key));
-           });
-}
-
 }}  // namespace keyledger::ledger

@@ -33,7 +33,4 @@ private:
 std::uint64_t access_changed_at(const KeyState& key, const KeyState* account,
                                 const WorkspaceState& workspace, const IdentityState& identity);
 
-// Whether the person can sign in, and may then get a role that exceeds the recorded one.
-bool has_outdated_role(const KeyState& key, const EffectiveAccess& effective);
-
 }}  // namespace keyledger::ledger

@@ -1,6 +1,6 @@
 #pragma once
 // Chooses the units of a customer's refund of `cost`, and those that their debt under `quota`
-// stands for. payments.hpp has the terms and the arithmetic. It needs format 6.
+// stands for. payments.hpp has the terms and the arithmetic.
 //
 // The balance (KeyUse) is only three numbers: the *count* that the window holds against the limit,
 // the credits that the window has spent, and the credits that are left, or the *debt*. Statements

@@ -146,7 +146,7 @@ UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64
     if (use.credits > 0 && quota && !key.is_customer()) {
         const std::int64_t left =
             quota_remaining(*quota, use, given.now) - static_cast<std::int64_t>(cost);
-        state_spent_credits(given, key, use.credits, std::min(use.credits, left), row);
+        state_spent_credits(key, use.credits, std::min(use.credits, left), row);
     }
     return row;
 }
@@ -161,9 +161,9 @@ UseRow opening_row(const Circumstances& given, const KeyId& id, std::size_t prev
     return row;
 }
 
-void state_spent_credits(const Circumstances& given, const KeyState& payer, std::int64_t before,
-                         std::int64_t after, UseRow& row) {
-    if (before != after && !payer.is_customer() && given.state.formats().agreed >= split_format)
+void state_spent_credits(const KeyState& payer, std::int64_t before, std::int64_t after,
+                         UseRow& row) {
+    if (before != after && !payer.is_customer())
         row.credits_spent = std::max<std::int64_t>(before, 0) - std::max<std::int64_t>(after, 0);
 }
 

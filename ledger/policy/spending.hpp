@@ -36,8 +36,8 @@ UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64
 // last event among those of the decision.
 UseRow opening_row(const Circumstances& given, const KeyId& id, std::size_t previous);
 // Sets UseRow::credits_spent from the payer's credits or debt before and after the row.
-void state_spent_credits(const Circumstances& given, const KeyState& payer, std::int64_t before,
-                         std::int64_t after, UseRow& row);
+void state_spent_credits(const KeyState& payer, std::int64_t before, std::int64_t after,
+                         UseRow& row);
 
 // The key of a charge or refund. Its status doesn't matter, since the work is over.
 Result<const KeyState*> key_to_bill(const Circumstances& given, const KeyId& id);

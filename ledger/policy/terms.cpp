@@ -17,7 +17,7 @@ QuotaLimit calendar_under(const Plans& plans, const KeySettings& settings) {
     return billing_calendar(with_plan_limits(settings, plans).quota, settings.billing_anchor);
 }
 
-// Formats before 5 can't store an override, so the plan's fields are copied.
+// Only a customer keeps an override. For anyone else, the plan's fields are copied.
 void complete_own_quota(const Plans& plans, KeySettings& settings) {
     const Plan* plan = plans.find(settings.plan);
     if (settings.quota_override && plan && plan->terms.quota) {

@@ -372,9 +372,8 @@ struct RecordTablesDigest {
 
 // Nothing happens if the ledger has that format already, or a later one.
 struct RaiseFormat {
-    std::uint32_t format = FormatRaised::event_kind.format;  // this one, up to the newest
+    std::uint32_t format = ledger_format_oldest_written;  // this one, up to the newest
 };
-// Nothing happens in a format without this event.
 struct RecordSettings {
     SettingsStated stated;
 };
@@ -513,8 +512,8 @@ struct ForgetEdge {
     std::uint64_t edge = 0, boot = 0;
 };
 // Tells light edges to drop the restrictions that they have kept since a restore. Its event is a
-// WorkspaceChanged of `system` that changes nothing: no other command writes one, every feed
-// carries it, and older nodes and edges can read it.
+// WorkspaceChanged of `system` that changes nothing: no other command writes one, and every feed
+// carries it.
 struct AcceptHistory {};
 // One report of an edge, which arrived with the token of `group`.
 struct RecordEdgeUses {

@@ -1,8 +1,8 @@
 #pragma once
 // The record of a restore or a recovery, after which events of any type may be missing.
 //
-// A restore must not move the ledger's format, so the record is a UsageGap of node 0, which every
-// version reads. Its request ID, which is hashed and never erased, names the cause and the backup:
+// The record is a UsageGap of node 0, so ledgers of every format have it. Its request ID, which is
+// hashed and never erased, names the cause and the backup:
 //
 //   restore:KEPT:MADE:SIZE    recovery:KEPT
 //

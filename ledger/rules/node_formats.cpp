@@ -14,22 +14,16 @@ void agree(NodeFormats& formats, const MemberNodes& members) {
     formats.agreed = std::max(formats.agreed, read);
 }
 
-void raise_need(FormatNeed& need, std::uint32_t format, std::string_view field) {
-    if (format > need.format) need = {format, field};
-}
-
-void raise_need(FormatNeed& need, const StatedSettings& settings) {
+std::uint32_t format_of_settings(const StatedSettings& settings) {
+    std::uint32_t format = settings.quota ? format_of_quota(*settings.quota) : ledger_format_oldest;
     for_each_field<first_extension>([&](const auto& field) {
-        if (has_value(field.of(settings))) raise_need(need, field.format, field.name);
+        if (has_value(field.of(settings))) format = std::max(format, field.format);
     });
-    if (const auto& quota = settings.quota) {
-        const std::string_view period = quota->anchor ? "quota/anchor" : "quota/window";
-        raise_need(need, format_of_quota(*quota), quota->overdraft ? "quota/overdraft" : period);
-    }
     if (settings.quota_override && settings.quota_override->has(QuotaPart::overage))
-        raise_need(need, quota_overage_format, "quota/overage");
+        format = std::max(format, quota_overage_format);
     if (std::ranges::any_of(settings.allowed_origins, is_app_origin_pattern))
-        raise_need(need, app_origins_format, "allowedOrigins");
+        format = std::max(format, app_origins_format);
+    return format;
 }
 
 bool needs_split_format(const UseRow& row) {
@@ -73,36 +67,6 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
     return std::max(formats.agreed, all.empty() ? ledger_format_oldest : std::ranges::min(all));
 }
 
-FormatNeed format_need(const KeyCreated& created) {
-    FormatNeed need;
-    raise_need(need, created.settings);
-    if (!created.old_hash.empty()) raise_need(need, KeyRehashed::event_kind.format, "hash");
-    if (created.origin == Origin::account) raise_need(need, limits_format, "");
-    const auto& owner = created.settings.owner;
-    if (created.origin == Origin::account && (owner.erased || !owner.value.empty()))
-        raise_need(need, customers_format, "owner");
-    if (is_identity(created.origin)) raise_need(need, identity_format, "");
-    return need;
-}
-
-FormatNeed format_need(const KeyChanged& changed) {
-    FormatNeed need;
-    raise_need(need, changed.after);
-    for (const FieldFacts& field : field_facts)
-        if (changed.has(field.setting)) raise_need(need, field.change_format, field.name);
-    raise_need(need, changed.before);
-    if (changed.of_account) raise_need(need, customers_format, "owner");
-    if (changed.resting_debt != 0) raise_need(need, split_format, "quota");
-    return need;
-}
-
-FormatNeed format_need(WorkspaceDocument document) {
-    FormatNeed need;
-    for (const LaterField& field : remove_fields(document, [](const LaterField&) { return true; }))
-        raise_need(need, field.format, field.blamed);
-    return need;
-}
-
 std::uint32_t format_of(const EventBody& body) {
     return std::visit([](const auto& fact) { return format_of(fact); }, body);
 }
@@ -112,7 +76,13 @@ std::uint32_t format_of(const FormatRaised& raised) {
 }
 
 std::uint32_t format_of(const KeyCreated& created) {
-    return format_need(created).format;
+    std::uint32_t format = format_of_settings(created.settings);
+    if (!created.old_hash.empty()) format = std::max(format, KeyRehashed::event_kind.format);
+    if (is_identity(created.origin)) format = std::max(format, identity_format);
+    if (created.origin != Origin::account) return format;
+    const auto& owner = created.settings.owner;
+    const bool has_owner = owner.erased || !owner.value.empty();
+    return std::max(format, has_owner ? customers_format : limits_format);
 }
 
 // Its other new fields appear only with keys that have raised the format already.
@@ -147,7 +117,13 @@ std::uint32_t format_of(const ValuesErased& erased) {
 }
 
 std::uint32_t format_of(const KeyChanged& changed) {
-    return format_need(changed).format;
+    std::uint32_t format =
+        std::max(format_of_settings(changed.before), format_of_settings(changed.after));
+    for (const FieldFacts& field : field_facts)
+        if (changed.has(field.setting)) format = std::max(format, field.change_format);
+    if (changed.of_account) format = std::max(format, customers_format);
+    if (changed.resting_debt != 0) format = std::max(format, split_format);
+    return format;
 }
 
 std::uint32_t format_of(const KeyCredited& credited) {
@@ -191,11 +167,11 @@ std::uint32_t format_of(const PlanSet& set) {
 }
 
 std::uint32_t format_of(const WorkspaceCreated& created) {
-    return format_need(created.document).format;
+    return format_of_document(created.document);
 }
 
 std::uint32_t format_of(const WorkspaceChanged& changed) {
-    return std::max(format_need(changed.before).format, format_need(changed.after).format);
+    return std::max(format_of_document(changed.before), format_of_document(changed.after));
 }
 
 void evolve(NodeFormats& formats, const LedgerStarted& started, const MemberNodes& members) {

@@ -20,7 +20,7 @@ struct NodeFormats {
     std::uint32_t agreed = ledger_format_oldest;
     std::map<std::uint64_t, std::uint32_t> said;  // by node, at its newest start
     // The event that moved the ledger to audit_trail_format. Its seq is 0 if there is none yet, and
-    // 1 if the ledger was created in that format or a later one.
+    // 1 if the ledger was created in that format or a later one, since its start is event 0.
     struct Since {
         std::uint64_t seq = 0;
         Timestamp time{};
@@ -41,15 +41,6 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
 // Who holds the ledger: all members, or the one node that has no others beside it.
 std::vector<std::uint64_t> nodes_with_ledger(const NodeFormats& formats,
                                              const MemberNodes& members);
-
-// The format that a key's event or a workspace needs, and the field to blame if a node lacks it.
-struct FormatNeed {
-    std::uint32_t format = ledger_format_oldest;
-    std::string_view field{};
-};
-FormatNeed format_need(const KeyCreated& created);
-FormatNeed format_need(const KeyChanged& changed);
-FormatNeed format_need(WorkspaceDocument document);
 
 // The format that a ledger has from this event on, at least.
 std::uint32_t format_of(const EventBody& body);

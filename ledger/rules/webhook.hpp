@@ -55,7 +55,7 @@ struct Webhook {
     std::optional<OlderWebhookSecret> older_secret{};
     std::string name{};
 
-    // Storing the newer type among the defaults would move every ledger with a webhook to format 4.
+    // The stored defaults lack `unused`, which came later than they did.
     NoticeTypes wanted_types() const {
         const bool has_defaults = (types & key_notice_types) == key_notice_types;
         return has_defaults ? types | bit_of(NoticeType::unused) : types;

@@ -52,6 +52,24 @@ std::vector<WorkspaceField> workspace_table_from(std::initializer_list<std::stri
     return rows;
 }
 
+std::uint32_t format_of_document(const WorkspaceDocument& document) {
+    const auto is_set = [&]<class Value>(Value WorkspaceDocument::* member) {
+        return document.*member != Value{};
+    };
+    std::uint32_t format = ledger_format_oldest;
+    for (const WorkspaceField& row : workspace_table)
+        if (row.format > format && std::visit(is_set, row.member)) format = row.format;
+    // These parts came in a later format than their field.
+    if (has_free_environment(document)) format = std::max(format, free_environments_format);
+    if (const auto& portal = document.portal) {
+        const auto is_for_scope = [](const auto& text) { return text.first.contains(':'); };
+        if (portal->has_options() || std::ranges::any_of(portal->texts, is_for_scope))
+            format = std::max(format, portal_options_format);
+        if (portal->statements) format = std::max(format, meters_format);
+    }
+    return format;
+}
+
 std::vector<LaterField> remove_fields(WorkspaceDocument& document,
                                       const std::function<bool(const LaterField&)>& is_unwanted) {
     // Of several fields that need the same format, a refusal blames the first.

@@ -174,6 +174,9 @@ inline constexpr auto workspace_table = [] {
 // programs show, so a new field needs no place in their lists.
 std::vector<WorkspaceField> workspace_table_from(std::initializer_list<std::string_view> first);
 
+// The newest format among the fields, and the parts of fields, that are set.
+std::uint32_t format_of_document(const WorkspaceDocument& document);
+
 // A field, or a part of one, that the oldest format lacks.
 struct LaterField {
     std::string_view name;  // in warnings

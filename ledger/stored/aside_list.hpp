@@ -1,6 +1,5 @@
 #pragma once
-// DeliveriesStated::aside and `is_gone` are stored as one list. A field of its own would need
-// format 4, and a receiver must not be able to prevent a downgrade.
+// DeliveriesStated::aside and `is_gone` are stored as one list.
 
 #include "ledger/rules/notice_facts.hpp"
 
@@ -10,7 +9,7 @@
 
 namespace keyledger { inline namespace ledger {
 
-// Ends the list if the receiver is gone. Older programs skip it, since no event has this number.
+// Ends the list if the receiver is gone. No event has this number.
 inline constexpr std::uint64_t receiver_gone_mark = (std::uint64_t{1} << 53) - 1;
 
 inline std::vector<std::uint64_t> encode_aside_list(const DeliveriesStated& stated) {

@@ -31,10 +31,15 @@
 //           meters and named limits; a plan's `scopes`; `statements` of a portal
 //   7       `overage` of a plan's quota, and of a customer's quota override
 //
-// A program that meets an event that it does not know can't go on. So while the nodes of a cluster
-// are upgraded one after the other, nothing of a newer format is written until all of them read it
-// (node_formats.hpp). A ledger takes on format 2 as soon as they do, and a newer one with the first
-// event that needs it: until then an older program can still open it.
+// Every format is read, but none below 6 is written. A new ledger begins with a LedgerStarted and a
+// FormatRaised. An older one gets a FormatRaised to 6 before any other decision, whatever its nodes
+// and edges have said that they read. So a decision may assume format 6, but not that the events,
+// rows and states that it finds were written in it. Replay and offline reports assume nothing: they
+// derive the format from the events (node_formats.hpp), since formats 2 to 4 have no FormatRaised.
+//
+// A program that meets an event that it does not know can't go on. So nothing of a format above 6
+// is written until all nodes and running edges read it (require_format). Even then a ledger moves
+// only on request, or with the first event that needs it: until then the last release can open it.
 
 #include <cstdint>
 #include <string>
@@ -72,11 +77,9 @@ inline constexpr std::uint32_t further_checks_format = 6;
 inline constexpr std::uint32_t burst_draws_format = 6;
 inline constexpr std::uint32_t quota_overage_format = 7;
 
-// Each node says up to which format it reads whenever it starts, behind its version in
-// LedgerStarted: "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". It
-// stands in a text that has always been there since the oldest programs must read it: a new field
-// would be the very thing that they can't. Programs that know only `format` take a ledger for one
-// of that format, and refuse it, as soon as all nodes have said so.
+// Each node and light edge says up to which format it reads whenever it starts, behind its version:
+// "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". Replay gives a ledger
+// format 2 as soon as all of its nodes have said that they read it.
 std::string version_with_format(std::string_view version, std::uint32_t format);
 std::uint32_t format_in_version(std::string_view version);
 

@@ -20,8 +20,7 @@ std::string page_origin(std::string_view url);
 // the host of an app's scheme. Nothing if it isn't one, or has a path other than "/".
 std::optional<std::string> parse_origin_pattern(std::string_view text);
 
-// Whether the pattern has an app's scheme or allows any port. Programs before format 4 would deny
-// the requests that it allows.
+// Whether the pattern has an app's scheme or allows any port. Such patterns came with format 4.
 bool is_app_origin_pattern(std::string_view pattern);
 
 // Whether `is_listed` is true of any pattern that matches the origin, which is from page_origin().

@@ -1,7 +1,6 @@
 #include "projections/history/erasure_search.hpp"
 
 #include "ledger/base/unicode.hpp"
-#include "ledger/rules/node_formats.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/rules/webhook.hpp"
 #include "projections/history/owner_times.hpp"
@@ -40,13 +39,6 @@ bool is_current_url(const Tables& tables, const Event& event, const PersonalValu
     return found != webhooks->end() && found->second.url == value.value;
 }
 
-// An owner's keys must stay erasable while some node can't read the erasure of single values.
-// A request that names mentions or a webhook is rejected instead.
-bool must_leave_single_values(const Tables& tables, const ErasureSubject& subject) {
-    return subject.mentions.empty() && !subject.webhook &&
-           read_by_all(*tables.formats(), *tables.nodes()) < erased_values_format;
-}
-
 SeqRange unindexed_events(const Tables& tables, SeqRange undeleted) {
     const std::uint64_t indexed = tables.event_index().end();
     if (indexed + events_per_segment >= tables.applied()) return undeleted;
@@ -69,7 +61,6 @@ ErasureSearch::ErasureSearch(const Tables& tables, const History& history,
       mentions_(subject.owner, subject.mentions),
       sought_texts_(mentions_.sought_texts()),
       sought_addresses_(mentions_.addresses()),
-      leaves_single_values_(must_leave_single_values(tables, subject)),
       unindexed_(unindexed_events(tables, deleted.undeleted)),
       now_(now),
       place_(deleted.erased_until) {
@@ -488,7 +479,6 @@ void ErasureSearch::look_at_value(const Event& event, const LeafLinks& links,
     // Applications act on metadata: without it, somebody else's key might be allowed more.
     if (key && !key->revoked_at && lost != 0 && lost != bit_of(Setting::name))
         return leave_as(WhyLeft::in_use);
-    if (leaves_single_values_) return leave_as(WhyLeft::upgrade_unfinished);
     if (key && lost != 0) {
         const OwnedKey read{.key = key->id, .revision = key->revision, .times = {}};
         OwnedKey& owned = found_.keys.try_emplace(key->id, read).first->second;

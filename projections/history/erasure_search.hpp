@@ -129,7 +129,6 @@ private:
     const ErasureSubject& subject_;
     Mentions mentions_;
     const SoughtTexts sought_texts_, sought_addresses_;
-    const bool leaves_single_values_;
     SeqRange unindexed_;  // the events of which `sources_` can't tell, and that are yet to be read
     const Timestamp now_;
     ErasureFindings found_;

@@ -153,7 +153,7 @@ KeyTerms terms_in(const Tables& tables, const KeyEntry& entry, const KeyState& k
 
 RateCounts further_rates_of(const Tables& tables, const KeyEntry& entry) {
     RateCounts counts = entry.workspace.rates.counts_of(entry);
-    if (counts.empty() || tables.known_format() < burst_draws_format) return {};
+    if (counts.empty()) return {};
     thread_local KeyState key;
     entry.read(key);
     const KeyTerms terms = terms_in(tables, entry, key);

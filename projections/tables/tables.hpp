@@ -405,7 +405,7 @@ private:
 
 // Looks up the key's account. The result lasts until this thread's next call. Needs a ReadGuard.
 KeyTerms terms_in(const Tables& tables, const KeyEntry& entry, const KeyState& key);
-// For snapshots and light edges: the further cells whose limits still apply; none below format 6.
+// For snapshots and light edges: the further cells whose limits still apply.
 RateCounts further_rates_of(const Tables& tables, const KeyEntry& entry);
 // The limit that counts in that cell of `terms.key`; null if none does.
 const RateLimit* rate_with_counter(const KeyTerms& terms, std::uint64_t counter);
