@@ -2,6 +2,8 @@
 
 #include "ledger/base/characters.hpp"
 
+#include <absl/time/time.h>
+
 #include <algorithm>
 #include <array>
 #include <cassert>
@@ -37,84 +39,22 @@ void put_two(char* out, unsigned value) {
     out[1] = static_cast<char>('0' + value % 10);
 }
 
-// These take what they name from the front of `rest`; where it stands otherwise they give nothing.
-bool take(std::string_view& rest, char wanted) {
-    if (!rest.starts_with(wanted)) return false;
-    rest.remove_prefix(1);
-    return true;
+// In `shape`, a 0 stands for any digit, and a capital letter also for the small one.
+bool has_shape(std::string_view text, std::string_view shape) {
+    return std::ranges::equal(text, shape, [](char given, char wanted) {
+        if (wanted == '0') return is_digit(given);
+        return given == wanted || (wanted >= 'A' && given == wanted - 'A' + 'a');
+    });
 }
 
-std::optional<int> take_number(std::string_view& rest, std::size_t digits) {
-    if (rest.size() < digits) return std::nullopt;
-    int number = 0;
-    for (const char digit : rest.substr(0, digits)) {
-        if (!is_digit(digit)) return std::nullopt;
-        number = number * 10 + (digit - '0');
-    }
-    rest.remove_prefix(digits);
-    return number;
-}
-
-std::optional<sys_days> take_date(std::string_view& rest) {
-    const auto year = take_number(rest, 4);
-    if (!year || !take(rest, '-')) return std::nullopt;
-    const auto month = take_number(rest, 2);
-    if (!month || !take(rest, '-')) return std::nullopt;
-    const auto day = take_number(rest, 2);
-    if (!day) return std::nullopt;
-    const std::chrono::year_month_day date(std::chrono::year(*year),
-                                           std::chrono::month(static_cast<unsigned>(*month)),
-                                           std::chrono::day(static_cast<unsigned>(*day)));
-    if (!date.ok()) return std::nullopt;
-    return sys_days(date);
-}
-
-// "." and at least one digit, or nothing at all: 0.
-std::optional<Duration> take_fraction(std::string_view& rest) {
-    if (!take(rest, '.')) return Duration{};
-    Duration fraction{};
-    Duration digit_worth = 100ms;
-    std::size_t digits = 0;
-    for (; digits < rest.size() && is_digit(rest[digits]); ++digits) {
-        fraction += digit_worth * (rest[digits] - '0');
-        digit_worth /= 10;  // 0 from the fourth digit on
-    }
-    if (digits == 0) return std::nullopt;
-    rest.remove_prefix(digits);
-    return fraction;
-}
-
-struct TimeOfDay {
-    std::chrono::seconds whole{};  // since midnight; a leap second counts as the next one
-    Duration fraction{};
-    bool leap = false;
-};
-
-std::optional<TimeOfDay> take_time_of_day(std::string_view& rest) {
-    const auto hour = take_number(rest, 2);
-    if (!hour || *hour > 23 || !take(rest, ':')) return std::nullopt;
-    const auto minute = take_number(rest, 2);
-    if (!minute || *minute > 59 || !take(rest, ':')) return std::nullopt;
-    const auto second = take_number(rest, 2);
-    if (!second || *second > 60) return std::nullopt;
-    const auto fraction = take_fraction(rest);
-    if (!fraction) return std::nullopt;
-    return TimeOfDay{.whole = 1h * *hour + 1min * *minute + 1s * *second,
-                     .fraction = *fraction,
-                     .leap = *second == 60};
-}
-
-// "Z", or how far local time is ahead of UTC.
-std::optional<std::chrono::minutes> take_offset(std::string_view& rest) {
-    if (take(rest, 'Z') || take(rest, 'z')) return 0min;
-    const bool ahead = take(rest, '+');
-    if (!ahead && !take(rest, '-')) return std::nullopt;
-    const auto hours = take_number(rest, 2);
-    if (!hours || *hours > 23 || !take(rest, ':')) return std::nullopt;
-    const auto minutes = take_number(rest, 2);
-    if (!minutes || *minutes > 59) return std::nullopt;
-    const auto offset = 1h * *hours + 1min * *minutes;
-    return ahead ? offset : -offset;
+// Abseil also takes blanks, short numbers, offsets without a colon, and "infinite-future".
+bool has_rfc3339_shape(std::string_view text) {
+    constexpr std::string_view start = "0000-00-00T00:00:00";
+    if (!has_shape(text.substr(0, start.size()), start)) return false;
+    text.remove_prefix(start.size());
+    if (has_shape(text.substr(0, 2), ".0"))
+        text.remove_prefix(std::min(text.find_first_not_of("0123456789", 1), text.size()));
+    return has_shape(text, "Z") || has_shape(text, "+00:00") || has_shape(text, "-00:00");
 }
 
 bool begins_a_month(std::chrono::sys_seconds time) {
@@ -152,16 +92,17 @@ void append_rfc3339(std::string& out, Timestamp time) {
 }
 
 std::optional<Timestamp> parse_rfc3339(std::string_view text) {
-    const auto date = take_date(text);
-    if (!date || !(take(text, 'T') || take(text, 't'))) return std::nullopt;
-    const auto time_of_day = take_time_of_day(text);
-    if (!time_of_day) return std::nullopt;
-    const auto offset = take_offset(text);
-    if (!offset || !text.empty()) return std::nullopt;
-
-    const std::chrono::sys_seconds whole = *date + time_of_day->whole - *offset;
-    if (time_of_day->leap && !begins_a_month(whole)) return std::nullopt;
-    const Timestamp time = whole + time_of_day->fraction;
+    if (!has_rfc3339_shape(text)) return std::nullopt;
+    // Abseil would take a leap second in any minute, and drop its fraction.
+    constexpr std::size_t second_at = 17;
+    std::string plain(text);
+    const bool is_leap = text.substr(second_at, 2) == "60";
+    if (is_leap) plain.replace(second_at, 2, "59");
+    absl::Time parsed;
+    if (!absl::ParseTime(absl::RFC3339_full, plain, &parsed, nullptr)) return std::nullopt;
+    const Timestamp time = Timestamp(Duration(absl::ToUnixMillis(parsed))) + (is_leap ? 1s : 0s);
+    if (is_leap && !begins_a_month(std::chrono::floor<std::chrono::seconds>(time)))
+        return std::nullopt;
     if (!can_be_written(time)) return std::nullopt;
     return time;
 }
