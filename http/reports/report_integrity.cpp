@@ -21,10 +21,9 @@ std::string size_text(const TreeHead& tree) {
 }
 
 std::string hex_id(std::uint32_t id) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string text(8, '0');
-    for (std::size_t i = 0; i < text.size(); ++i) text[i] = digits[id >> (28 - 4 * i) & 0xf];
-    return text;
+    std::string bytes;
+    append_u32(bytes, id);
+    return to_hex(bytes);
 }
 
 // Does the checks and notes what came of each. `good`, `bad`, or `not checked`.

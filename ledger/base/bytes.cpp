@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cassert>
 #include <cstddef>
+#include <cstring>
 
 namespace keyledger { inline namespace ledger {
 
@@ -42,37 +43,18 @@ std::optional<std::string> decode(std::string_view text, int variant) {
     return bytes;
 }
 
-constexpr std::string_view lower_hex_digits = "0123456789abcdef";
-constexpr std::uint8_t not_hex = 0xff;
-constexpr std::array<std::uint8_t, 256> hex_values = [] {
-    std::array<std::uint8_t, 256> values{};
-    values.fill(not_hex);
-    for (std::uint8_t value = 0; value < 16; ++value) {
-        values[static_cast<unsigned char>(lower_hex_digits[value])] = value;
-        values[static_cast<unsigned char>("0123456789ABCDEF"[value])] = value;
-    }
-    return values;
-}();
-
 template <class Integer>
 void append_big_endian(std::string& out, Integer value) {
-    std::array<char, sizeof(Integer)> bytes;
-#pragma GCC unroll 8  // the compiler then merges the bytes into one swapped word
-    for (std::size_t i = 0; i < sizeof(Integer); ++i) {
-        bytes[i] = static_cast<char>(value >> (8 * (sizeof(Integer) - 1 - i)) & 0xff);
-    }
-    out.append(bytes.data(), bytes.size());
+    value = as_big_endian(value);
+    out.append(reinterpret_cast<const char*>(&value), sizeof value);
 }
 
 template <class Integer>
 Integer load_big_endian(std::string_view bytes) {
     assert(bytes.size() >= sizeof(Integer));
     Integer value = 0;
-#pragma GCC unroll 8
-    for (std::size_t i = 0; i < sizeof(Integer); ++i) {
-        value = static_cast<Integer>(value << 8 | static_cast<std::uint8_t>(bytes[i]));
-    }
-    return value;
+    std::memcpy(&value, bytes.data(), sizeof value);
+    return as_big_endian(value);
 }
 
 }  // namespace
@@ -84,27 +66,18 @@ std::optional<Digest> digest_from_bytes(std::string_view bytes) {
     return digest;
 }
 
-// Hex is for digests and ids. Keys and secrets are Base64, which stays constant-time.
 std::string to_hex(std::string_view bytes) {
     std::string text(bytes.size() * 2, '\0');
-    char* out = text.data();
-    for (const char byte : bytes) {
-        *out++ = lower_hex_digits[static_cast<unsigned char>(byte) >> 4];
-        *out++ = lower_hex_digits[static_cast<unsigned char>(byte) & 0xf];
-    }
+    // libsodium's NUL lands on the string's own.
+    sodium_bin2hex(text.data(), text.size() + 1, data_of(bytes), bytes.size());
     return text;
 }
 
 std::optional<std::string> from_hex(std::string_view text) {
-    if (text.size() % 2 != 0) return std::nullopt;
     std::string bytes(text.size() / 2, '\0');
-    const unsigned char* digits = data_of(text);
-    for (char& byte : bytes) {
-        const std::uint8_t high = hex_values[*digits++];
-        const std::uint8_t low = hex_values[*digits++];
-        if ((high | low) == not_hex) return std::nullopt;
-        byte = static_cast<char>(high << 4 | low);
-    }
+    if (sodium_hex2bin(data_of(bytes), bytes.size(), text.data(), text.size(), nullptr, nullptr,
+                       nullptr) != 0)
+        return std::nullopt;
     return bytes;
 }
 

@@ -2,6 +2,8 @@
 // Bytes as the ledger handles them: owned in std::string, looked at through std::string_view.
 
 #include <array>
+#include <bit>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -30,6 +32,12 @@ std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);
 std::string to_base64url(std::string_view bytes);
 std::optional<std::string> from_base64url(std::string_view text);
+
+// Converts between the machine's byte order and big-endian, in either direction.
+template <std::unsigned_integral Integer>
+constexpr Integer as_big_endian(Integer value) {
+    return std::endian::native == std::endian::little ? std::byteswap(value) : value;
+}
 
 // Big-endian integers, so that stored keys sort as numbers do. `load` needs that many bytes.
 void append_u32(std::string& out, std::uint32_t value);

@@ -1,5 +1,6 @@
 #include "ledger/log/file_checksum.hpp"
 
+#include "ledger/base/bytes.hpp"
 #include "ledger/base/crc.hpp"
 
 #include <rocksdb/file_checksum.h>
@@ -15,9 +16,7 @@ namespace {
 class Crc32c final : public rocksdb::FileChecksumGenerator {
 public:
     void Update(const char* data, std::size_t size) override { crc_ = crc32c({data, size}, crc_); }
-    void Finalize() override {
-        for (int shift = 24; shift >= 0; shift -= 8) checksum_ += static_cast<char>(crc_ >> shift);
-    }
+    void Finalize() override { append_u32(checksum_, crc_); }
     std::string GetChecksum() const override { return checksum_; }
     const char* Name() const override { return crc32c_checksum_name.data(); }
 

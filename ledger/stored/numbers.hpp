@@ -19,10 +19,8 @@ struct Halves {
 };
 
 inline SixteenBytes joined(const Halves& halves) {
-    const auto big_endian = [](std::uint64_t word) {
-        return std::endian::native == std::endian::little ? __builtin_bswap64(word) : word;
-    };
-    return std::bit_cast<SixteenBytes>(std::array{big_endian(halves.high), big_endian(halves.low)});
+    return std::bit_cast<SixteenBytes>(
+        std::array{as_big_endian(halves.high), as_big_endian(halves.low)});
 }
 
 // Comparing with Digest{} would call memcmp.

@@ -20,11 +20,11 @@ constexpr std::size_t whole_words(std::size_t bytes) {
 inline std::uint64_t load_word(std::string_view bytes, std::size_t at) {
     std::uint64_t value;
     std::memcpy(&value, bytes.data() + at, leaf_word_bytes);
-    return std::endian::native == std::endian::little ? value : __builtin_bswap64(value);
+    return std::endian::native == std::endian::little ? value : std::byteswap(value);
 }
 
 inline void store_word(std::string& bytes, std::size_t at, std::uint64_t value) {
-    if constexpr (std::endian::native != std::endian::little) value = __builtin_bswap64(value);
+    if constexpr (std::endian::native != std::endian::little) value = std::byteswap(value);
     std::memcpy(bytes.data() + at, &value, leaf_word_bytes);
 }
 

@@ -44,7 +44,8 @@ struct IdHalves {
 };
 
 void store(std::uint8_t* bytes, std::uint64_t value) {
-    for (int i = 8; i-- > 0; value >>= 8) bytes[i] = static_cast<std::uint8_t>(value & 0xff);
+    value = as_big_endian(value);
+    std::memcpy(bytes, &value, sizeof value);
 }
 
 bool is_lower(char character) {
@@ -94,14 +95,8 @@ std::vector<Uuid> mint_uuid7s(Timestamp now, Random& random, std::size_t count) 
 }
 
 std::string to_text(const Uuid& uuid) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string text;
-    text.reserve(36);
-    for (std::size_t i = 0; i < uuid.size(); ++i) {
-        if (i == 4 || i == 6 || i == 8 || i == 10) text.push_back('-');
-        text.push_back(digits[uuid[i] >> 4]);
-        text.push_back(digits[uuid[i] & 0xf]);
-    }
+    std::string text = to_hex({reinterpret_cast<const char*>(uuid.data()), uuid.size()});
+    for (const std::size_t at : {8U, 13U, 18U, 23U}) text.insert(at, 1, '-');
     return text;
 }
 

@@ -1,11 +1,11 @@
 #pragma once
 // Names of things: UUIDv7 (RFC 9562), and how a key's id is written.
 
+#include "ledger/base/bytes.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/base/time.hpp"
 
 #include <array>
-#include <bit>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -37,7 +37,7 @@ std::string to_text(const Uuid& uuid);
 inline std::uint64_t half(const Uuid& uuid, std::size_t which) {
     std::uint64_t value = 0;
     std::memcpy(&value, uuid.data() + which * sizeof value, sizeof value);
-    return std::endian::native == std::endian::little ? __builtin_bswap64(value) : value;
+    return as_big_endian(value);
 }
 
 struct KeyId {
