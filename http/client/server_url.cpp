@@ -24,7 +24,8 @@ bool is_url_prefix_character(char character) {
     return character > ' ' && character < '\x7f' && character != '?' && character != '#';
 }
 
-// "HOST", "HOST:PORT" or "[IPV6]:PORT".
+// "HOST", "HOST:PORT" or "[IPV6]:PORT". Not by Boost.URL, which in 1.81 reads the host of
+// "http://127.0.0.1.example.com" as 127.0.0.1.
 bool split_authority(std::string_view text, ServerUrl& url) {
     std::string_view host = text;
     std::string_view rest;

@@ -79,6 +79,7 @@ Run longest_zeros(const Groups& groups) {
     return longest.length > 1 ? longest : Run{};
 }
 
+// Not inet_ntop: it is four times slower, and has "::1.2.3.4" where ledgers hold "::102:304".
 std::string v6_text(const Address& address) {
     const Groups groups = groups_of(address);
     const Run zeros = longest_zeros(groups);

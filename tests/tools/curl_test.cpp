@@ -33,6 +33,9 @@ TEST_CASE("a server is named by a URL") {
     CHECK(url_of("https://keys.example.com") ==
           ServerUrl{UrlScheme::https, "keys.example.com", "443", ""});
     CHECK(url_of("http://[::1]:8470") == ServerUrl{UrlScheme::http, "::1", "8470", ""});
+    // Boost.URL 1.81 ends this host after the address, and takes the port 80000 for 14464.
+    CHECK(url_of("http://127.0.0.1.example.com").host == "127.0.0.1.example.com");
+    CHECK_FALSE(parse_server_url("http://a:80000"));
     CHECK(url_of("unix:/run/kl.sock") == ServerUrl{UrlScheme::unix_socket, "", "", "/run/kl.sock"});
     for (const char* const text :
          {"", "keys", "127.0.0.1:8470", "ftp://keys", "http://", "http://:80", "http://a:0",

@@ -86,6 +86,7 @@ TEST_CASE("an IPv6 address is written as RFC 5952 section 4 says") {
         Spelling{"1:2:3:4:5:6:7:8", "1:2:3:4:5:6:7:8"},
         // IPv4 inside: only the mapped prefix is written with dots.
         Spelling{"64:ff9b::192.0.2.33", "64:ff9b::c000:221"}, Spelling{"::1.2.3.4", "::102:304"},
+        Spelling{"::0.1.0.0", "::1:0"}, Spelling{"::0.0.1.0", "::100"},
         Spelling{"::ffff:0:1.2.3.4", "::ffff:0:102:304"});
     CHECK(canonical(given) == expected);
     CHECK(canonical(expected) == expected);
