@@ -40,8 +40,6 @@ find_package(tomlplusplus CONFIG REQUIRED)
 find_package(CLI11 CONFIG REQUIRED)
 find_package(pugixml CONFIG REQUIRED)
 find_package(absl CONFIG REQUIRED)
-# Debian 12's Abseil includes <ciso646>, which warns that it has left the standard.
-target_compile_options(absl::time INTERFACE -Wno-cpp)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(password_hashes REQUIRED IMPORTED_TARGET libargon2 libxcrypt)
@@ -65,6 +63,8 @@ target_compile_options(project_options INTERFACE -Wall -Wextra -Wpedantic -Wconv
     $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-restrict;-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-tsan>
     $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
     "$<$<BOOL:${CMAKE_UNITY_BUILD}>:${batch_warnings}>")
+# Debian 12's Abseil includes <ciso646>, which warns that it has left the standard.
+target_compile_options(project_options INTERFACE -Wno-cpp)
 target_include_directories(project_options INTERFACE ${PROJECT_SOURCE_DIR})
 # A batch includes its files by absolute paths. With `__FILE__` relative, ccache still finds it in another
 # checkout, by its preprocessed text. ccache's depend mode would skip that step.

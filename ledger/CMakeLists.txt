@@ -218,7 +218,7 @@ add_library(ledger STATIC
 compile_in_halves(ledger)
 compile_alone(base/openssl_random.cpp base/sha256.cpp)  # want OpenSSL without its warnings
 target_link_libraries(ledger
-    PUBLIC project_options Boost::headers
+    PUBLIC project_options Boost::headers absl::inlined_vector
     PRIVATE event_schema RocksDB::rocksdb-shared OpenSSL::Crypto ZLIB::ZLIB
         PkgConfig::sodium PkgConfig::utf8proc simdjson::simdjson absl::time)
 

@@ -118,8 +118,9 @@ void drop_unknown_meters(const WorkspaceDocument& workspace, UseRow& row) {
     const auto is_unknown = [&](const MeterUse& use) {
         return use.meter == cost_meter ? use.units != 0 : !find_meter(workspace, use.meter);
     };
-    if (std::ranges::any_of(row.meters->uses, is_unknown))
-        std::erase_if(row.meters.edit().uses.as_vector(), is_unknown);
+    if (std::ranges::none_of(row.meters->uses, is_unknown)) return;
+    auto& uses = row.meters.edit().uses;
+    uses.erase(std::ranges::remove_if(uses, is_unknown).begin(), uses.end());
 }
 
 std::size_t stored_bytes_max(const UseKey& use) {

@@ -287,7 +287,7 @@ void CustomerMeters::spend(const UseRow& of_key, bool is_free, UseRow& own, Form
     const Timestamp time = of_key.first;
     if (time < customer_.settings.customer_since) return;
     const bool is_charge = of_key.count == 0;
-    SmallList<MeterUse, 1> uses;
+    absl::InlinedVector<MeterUse, 1> uses;
     for (const MeterUse& used : of_key.meters->uses) {
         if (is_built_in_meter(used.meter)) continue;
         uses.push_back(take(used.meter, static_cast<std::uint64_t>(used.units), time, former));
@@ -305,7 +305,7 @@ void CustomerMeters::spend(const UseRow& of_key, bool is_free, UseRow& own, Form
     if (checks > 0 && has_balances && follows(checks_meter)) {
         MeterUse use = take(checks_meter, checks, time, former);
         if (open(checks_meter).main()) uses.push_back(std::move(use));
-        if (uses.size() > 1) std::ranges::sort(uses.as_vector(), {}, &MeterUse::meter);
+        if (uses.size() > 1) std::ranges::sort(uses, {}, &MeterUse::meter);
     }
     if (!uses.empty()) own.meters.edit().uses = std::move(uses);
 }

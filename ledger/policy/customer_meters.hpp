@@ -65,9 +65,10 @@ public:
 private:
     struct Open {
         MeterBalance balance{};
-        SmallList<const NamedLimit*, 2> quotas{};  // one for each count; a main one is the first
-        std::vector<UnitChange> changes{};         // refunds and payments
-        std::size_t changes_stated = 0;            // by a Settlement
+        // One for each count; a main one is the first.
+        absl::InlinedVector<const NamedLimit*, 2> quotas{};
+        std::vector<UnitChange> changes{};                      // refunds and payments
+        std::size_t changes_stated = 0;                         // by a Settlement
         std::map<std::int64_t, std::uint64_t> spent_earlier{};  // by window, as `ended_spent`
         bool is_shown = false;  // the answer needs it, even if it is unchanged
         MeterCount* main() {

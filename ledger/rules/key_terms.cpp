@@ -120,7 +120,7 @@ void KeyTerms::record(const Demand& demand, std::uint64_t row_cost, RowMeters& r
         return;
     // Other nodes need the weight that a rate limit has counted, and would go by the row's cost.
     row.uses.push_back({std::string(cost_meter), 0, demand.cost});
-    std::ranges::sort(row.uses.as_vector(), {}, &MeterUse::meter);
+    std::ranges::sort(row.uses, {}, &MeterUse::meter);
 }
 
 const RateLimit* KeyTerms::rate(Limit which, bool is_burst) const {

@@ -24,12 +24,7 @@ MeterBalances::MeterBalances(std::vector<MeterBalance> balances) {
 }
 
 void MeterBalances::assign(std::span<const MeterBalance> balances) {
-    auto list = std::make_shared<List>();
-    if (balances.size() == 1)
-        list->push_back(balances[0]);
-    else
-        list->as_vector().assign(balances.begin(), balances.end());
-    all_ = std::move(list);
+    all_ = std::make_shared<const List>(balances.begin(), balances.end());
 }
 
 bool MeterBalances::is_full() const {
@@ -51,7 +46,7 @@ void MeterBalances::restate(std::span<const MeterBalance> balances) {
         assign(balances);
         return;
     }
-    std::vector<MeterBalance> next(all().begin(), all().end());
+    List next(all().begin(), all().end());
     for (const MeterBalance& balance : balances) {
         const auto place = std::ranges::lower_bound(next, balance.meter, {}, &MeterBalance::meter);
         if (place != next.end() && place->meter == balance.meter)

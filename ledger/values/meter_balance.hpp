@@ -2,8 +2,9 @@
 // What a customer has used of their meters, and what a row of usage says about that. The leader
 // states each new balance in the customer's row, so a replay needs neither plans nor time zones.
 
-#include "ledger/base/small_list.hpp"
 #include "ledger/base/time.hpp"
+
+#include <absl/container/inlined_vector.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -43,7 +44,8 @@ struct MeterCount {
 struct MeterBalance {
     std::string meter{};
     std::uint64_t credits = 0;  // of `cost`: restates KeyUse::credits if a count is the main one
-    SmallList<MeterCount, 2> counts{};  // for the calendars of its quotas when it last changed
+    // For the calendars of its quotas when it last changed.
+    absl::InlinedVector<MeterCount, 2> counts{};
 
     const MeterCount* find(std::uint64_t counter) const {
         const auto found = std::ranges::find(counts, counter, &MeterCount::counter);
@@ -81,7 +83,7 @@ public:
     }
 
 private:
-    using List = SmallList<MeterBalance, 1>;
+    using List = absl::InlinedVector<MeterBalance, 1>;
     void assign(std::span<const MeterBalance> balances);
 
     std::shared_ptr<const List> all_;
@@ -101,7 +103,7 @@ struct MeterUse {
 struct RowMeters {
     // Sorted by meter. All checks of a key's row count on the same meters. Only a customer's row
     // names `checks`, while they have a named quota on it. BilledUse has the split of `cost`.
-    SmallList<MeterUse, 1> uses{};
+    absl::InlinedVector<MeterUse, 1> uses{};
     std::vector<MeterBalance> balances{};  // of a customer: those that have changed
     std::string exceeded{};                // the named limit that has denied the row's checks
     // For recounts. A customer's row that doesn't name `checks` counts its billed checks there,

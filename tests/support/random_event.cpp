@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <limits>
 
 namespace keyledger {
@@ -100,7 +101,11 @@ public:
             return MeterCount{u64(), i64(), u64(), u64(), u64(), i64(), u64(), coin(), coin()};
         };
         std::string meter;
-        return several([&] { return MeterBalance{meter += 'm', u64() | 1, several(count)}; });
+        return several([&] {
+            MeterBalance drawn{meter += 'm', u64() | 1};
+            std::ranges::move(several(count), std::back_inserter(drawn.counts));
+            return drawn;
+        });
     }
 
     ClaimRule claim_rule() {
@@ -207,7 +212,10 @@ public:
             drawn.used_at = time();
         }
         const auto use = [&] { return MeterUse{text(), i64(), u64(), i64(), i64(), time()}; };
-        if (coin()) drawn.meters.edit() = {several(use), balances(), text(), u64()};
+        if (coin()) {
+            const std::vector<MeterUse> uses = several(use);
+            drawn.meters.edit() = {{uses.begin(), uses.end()}, balances(), text(), u64()};
+        }
         return drawn;
     }
 

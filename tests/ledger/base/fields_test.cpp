@@ -1,9 +1,9 @@
 #include "ledger/base/fields.hpp"
 
 #include "ledger/base/bytes.hpp"
-#include "ledger/base/small_list.hpp"
 #include "tests/support/randomness.hpp"
 
+#include <absl/container/inlined_vector.h>
 #include <catch2/catch.hpp>
 
 #include <map>
@@ -105,19 +105,15 @@ TEST_CASE("a list stops growing at its first bad item") {
     CHECK(texts.capacity() == 1);
 }
 
-TEST_CASE("a small list has the bytes of a vector, also once it has outgrown its room") {
-    using Texts = SmallList<std::string, 2>;
+TEST_CASE("an inlined vector has the bytes of a vector, also once it has outgrown its room") {
+    using Texts = absl::InlinedVector<std::string, 2>;
     Texts list;
     std::vector<std::string> texts;
     for (const char letter : {'a', 'b', 'c', 'd', 'e'}) {
         list.push_back(texts.emplace_back(40, letter));
         CHECK(encode_fields(list) == encode_fields(texts));
-        CHECK(decode_fields<Texts>(encode_fields(list)).value() == Texts(texts));
-        CHECK(Texts(list).as_vector() == texts);
+        CHECK(decode_fields<Texts>(encode_fields(texts)).value() == list);
     }
-    list.clear();
-    CHECK(list.emplace_back().empty());
-    CHECK(list.size() == 1);
 }
 
 TEST_CASE("numbers that are written at once have the same bytes") {
