@@ -18199,7 +18199,7 @@ components:
                  blocked_by_stronger, would_widen, caller_descends, ends_caller, not_an_administrator,
                  webhook_name_taken, plan_not_found, plan_exists, plan_in_use, too_many_plans, unknown_plan,
                  unknown_meter, meter_in_use, name_reserved, too_many_limits, wrong_limit_kind, limit_incomplete,
-                 limit_never_applies, overage_misplaced, cap_too_high, plan_for_customers, plan_has_keys, plan_escaped,
+                 limit_never_applies, overage_misplaced, cap_too_high, plan_for_customers, plan_has_keys,
                  plan_is_default, customer_not_found, customer_required, customer_exists, customer_mismatch,
                  customer_differs, owner_fixed, account_closed, not_an_account, several_accounts, account_shared,
                  limits_differ, limits_separate, keys_expire,
@@ -18207,7 +18207,7 @@ components:
                  too_many_credits, no_credits, expiry_too_late,
                  exceeds_caller, credential_ended, resource_reserved, is_session, owner_suspended,
                  owner_expired, too_many_new_keys,
-                 quota_not_shared, receipt_expired, check_not_recorded, has_warnings]
+                 adoption_required, receipt_expired, check_not_recorded, has_warnings]
         warnings:
           type: array
           description: With the rule `has_warnings`, what the change would do.

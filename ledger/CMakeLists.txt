@@ -111,13 +111,7 @@ add_library(ledger STATIC
     decide/decide_sessions.cpp
     decide/decide_identity.cpp
     decide/decide_sign_ins.cpp
-    inheritance/inheritance.cpp
-    inheritance/revocation_cause.cpp
-    inheritance/session_limits.cpp
-    inheritance/shared_limits.cpp
-    inheritance/strictest_limits.cpp
-    inheritance/successors.cpp
-    inheritance/trials.cpp
+    policy/owner_limits.cpp
     policy/key_change.cpp
     policy/adopted_limits.cpp
     policy/adoption.cpp

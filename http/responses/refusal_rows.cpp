@@ -162,14 +162,15 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
      {"A session or sign-in link can only be revoked.",
       "Una sesión o un enlace de acceso solo se puede revocar."}},
     {Refusal::owner_suspended, "owner_suspended", ApiError::forbidden,
-     {"Your account or one of your keys is suspended, so you can't get another key. Contact "
-      "support.",
-      "Su cuenta o una de sus claves está suspendida, por lo que no puede obtener otra clave. "
-      "Contacte con el soporte."}},
-    {Refusal::quota_not_shared, "quota_not_shared", ApiError::conflict,
-     {"Another key can't share your quota. Rotate the key that you have, or contact support.",
-      "Otra clave no puede compartir su cuota. Rote la clave que tiene, o contacte con el "
+     {"Your account is suspended, so you can't get another key. Contact support.",
+      "Su cuenta está suspendida, por lo que no puede obtener otra clave. Contacte con el "
       "soporte."}},
+    {Refusal::adoption_required, "adoption_required", ApiError::conflict,
+     {"This owner isn't a customer, so keys from the portal can't share their limits. Adopt the "
+      "owner with `keyledger customers adopt`, or with `customers set` if they have no keys.",
+      "Este propietario no es un cliente, así que las claves del portal no pueden compartir sus "
+      "límites. Adóptelo con `keyledger customers adopt`, o con `customers set` si no tiene "
+      "claves."}},
     {Refusal::owner_expired, "owner_expired", ApiError::forbidden,
      {"Your access has expired, so you can't get another key. Contact support.",
       "Su acceso ha expirado, por lo que no puede obtener otra clave. Contacte con el soporte."}},
@@ -319,11 +320,6 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
       "Solo los clientes pueden tener límites con nombre u overage, pero este plan tiene otros "
       "usuarios (claves: {0}, cuentas: {1}). Antes hay que adoptar a sus titulares o pasarlos a "
       "otro plan."}},
-    {Refusal::plan_escaped, "plan_escaped", ApiError::conflict,
-     {"A new key would escape the scopes of this owner's plan. Make the owner a customer, or name a"
-      " plan or account in the session.",
-      "Una clave nueva eludiría los permisos del plan de este propietario. Hágalo cliente o "
-      "indique un plan o una cuenta en la sesión."}},
     {Refusal::plan_is_default, "plan_is_default", ApiError::conflict,
      {"This is the workspace's default plan. Change defaultPlan first.",
       "Es el plan predeterminado del espacio de trabajo. Cambie antes defaultPlan."}},

@@ -73,9 +73,7 @@ void read_session(Members& members, PortalSession& session) {
     bounds.account = read_key_id(members.optional("account"));
     bounds.plan = read_slug(members.optional("plan"));
     bounds.billing_anchor = read_billing_anchor(members.optional("billingAnchor"));
-    const JsonField quota = members.optional("quota");
-    bounds.quota = read_quota(quota);
-    session.omits_window = quota && !quota->find("window");
+    bounds.quota = read_quota(members.optional("quota"));
     bounds.rate_limit = read_rate_limit(members.optional("rateLimit"));
     if (const auto word = members.optional("locale").word({"en", "es"}))
         session.locale = *word == 1 ? "es" : "en";
@@ -99,7 +97,6 @@ void write_bounds(JsonWriter& writer, const OwnerBounds& bounds) {
     write_names("scopes", bounds.scopes);
     write_names("environments", bounds.environments);
     if (bounds.keys_max) writer.field("keysMax", *bounds.keys_max);
-    // Older nodes refuse a session with any of these, so each is left out where it says nothing.
     if (bounds.account) writer.field("account", std::string_view(to_text(*bounds.account)));
     if (!bounds.plan.empty()) writer.field("plan", bounds.plan);
     if (!bounds.billing_anchor.empty()) writer.field("billingAnchor", bounds.billing_anchor);

@@ -18,7 +18,6 @@ struct PortalSession : PortalGrant {
     std::vector<std::string> labels;  // of bounds.resources: what people call them
     std::string person;               // for the history; empty: unknown
     std::string locale;               // "en" or "es"; empty: the browser decides
-    bool omits_window = false;        // of the quota, in the request; no token holds this
 };
 
 inline constexpr Duration portal_session_lasts = std::chrono::minutes(30);

@@ -19,7 +19,6 @@
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/decide/decide_webhooks.hpp"
 #include "ledger/decide/decide_workspaces.hpp"
-#include "ledger/inheritance/successors.hpp"
 #include "ledger/policy/admission.hpp"
 #include "ledger/policy/change_warnings.hpp"
 #include "ledger/policy/erased_blocks.hpp"
@@ -92,7 +91,6 @@ Result<Decision> decide_command(const Circumstances& given) {
     Result<Decision> decision = std::visit(
         [&](const auto& command) { return decision_on(given, command); }, given.submission.command);
     if (!decision) return decision;
-    bill_successor(given, decision->events);
     TRY(keep_membership(given, decision->events));
     // A new event or field waits for the upgrade, even if its rule forgets to ask.
     for (const Draft& event : decision->events) TRY(require_format(given, format_of(event.body)));

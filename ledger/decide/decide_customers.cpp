@@ -2,10 +2,10 @@
 
 #include "ledger/base/unicode.hpp"
 #include "ledger/decide/decide_keys.hpp"
-#include "ledger/inheritance/inheritance.hpp"
 #include "ledger/policy/adoption.hpp"
 #include "ledger/policy/key_change.hpp"
 #include "ledger/policy/key_lifetime.hpp"
+#include "ledger/policy/owner_limits.hpp"
 
 #include <algorithm>
 #include <set>
@@ -62,8 +62,7 @@ Result<AdoptionResult> adopt_listed(const Circumstances& given, const AdoptCusto
         return Rejection{Refusal::keys_expire};
     const SetCustomer bare{.workspace = command.workspace, .owner = owner};
     AdoptionResult adopted = TRY(adopt_owner(given, bare, held, command.merges_limits, decision));
-    warn_of_lost_inheritance(given, given.state.workspace(command.workspace)->document, owner,
-                             adopted);
+    warn_of_escaped_limits(given, command.workspace, owner, adopted);
     return adopted;
 }
 

@@ -3,14 +3,11 @@
 #include "ledger/base/keyed_hash.hpp"
 #include "ledger/decide/decide_identity.hpp"
 #include "ledger/decide/portal_keys.hpp"
-#include "ledger/inheritance/session_limits.hpp"
-#include "ledger/inheritance/shared_limits.hpp"
 #include "ledger/policy/admission.hpp"
 #include "ledger/policy/adopted_limits.hpp"
 #include "ledger/policy/key_change.hpp"
 #include "ledger/policy/key_lifetime.hpp"
 #include "ledger/policy/opening_balance.hpp"
-#include "ledger/policy/spending.hpp"
 #include "ledger/policy/terms.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/meter_quota.hpp"
@@ -125,9 +122,9 @@ Result<void> require_readable_overage(const Circumstances& given, const auto& fa
 }
 
 // Keys of `system` administer the ledger: they are neither public nor a customer's. `settings` are
-// those that the command states, `whole` all that the key will have.
+// those that the command states.
 Result<void> require_fit_for(const Circumstances& given, const std::string& workspace,
-                             const StatedSettings& settings, const KeySettings& whole) {
+                             const StatedSettings& settings) {
     if (workspace == system_slug && !settings.allowed_origins.empty())
         return Rejection{Refusal::workspace_reserved, "/allowedOrigins"};
     if (workspace == system_slug && settings.quota && settings.quota->overdraft != 0)
@@ -138,9 +135,7 @@ Result<void> require_fit_for(const Circumstances& given, const std::string& work
         return Rejection{Refusal::unknown_plan, "/plan", {settings.plan}};
     if (!settings.account) return {};
     const KeyState* account = given.state.key(*settings.account);
-    if (account && account->is_account() && account->workspace == workspace &&
-        admits(*account, with_plan_limits(whole, plans_of(given, workspace))))
-        return {};
+    if (account && account->is_account() && account->workspace == workspace) return {};
     return Rejection{Refusal::unknown_account, "/account"};
 }
 
@@ -184,7 +179,7 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
     TRY(require_fitting_trust(given, command.origin, settings.trust));
     if (is_identity(command.origin)) TRY(require_new_identity(given, command));
     TRY(require_room(command.settings, command.scopes));
-    TRY(require_fit_for(given, workspace.slug, settings, whole));
+    TRY(require_fit_for(given, workspace.slug, settings));
     TRY(require_readable_overage(given, created));
     if (given.state.key_of_digest(command.digest))
         return Rejection{Refusal::digest_taken, digest_field(command)};
@@ -215,19 +210,10 @@ Result<std::optional<Timestamp>> changed_expiry(const Circumstances& given, cons
 // Asking for too many is no error, because checks may be spending them right now.
 Result<Decision> withdraw_credits(const Circumstances& given, const KeyState& key,
                                   std::uint64_t units) {
-    Decision decision;
-    // The portal's shared account gets a copy of each credit.
-    const KeyState* shared = account_of(given.state, key);
-    if (shared && !is_shared_account(*shared)) shared = nullptr;
-    for (const KeyState* holder : {&key, shared}) {
-        const std::int64_t held = holder ? given.state.use(holder->id).credits : 0;
-        if (held <= 0) break;
-        units = std::min(units, static_cast<std::uint64_t>(held));
-        decision.events.push_back(
-            on_key_stream(*holder, KeyCredited{.key = holder->id, .withdrawn = units}));
-    }
-    if (decision.events.empty()) return Rejection{Refusal::no_credits, "/units"};
-    return decision;
+    const std::int64_t held = given.state.use(key.id).credits;
+    if (held <= 0) return Rejection{Refusal::no_credits, "/units"};
+    units = std::min(units, static_cast<std::uint64_t>(held));
+    return one_event(on_key_stream(key, KeyCredited{.key = key.id, .withdrawn = units}));
 }
 
 Rejection no_quota_to_credit(const KeyState& key, const std::string& meter) {
@@ -349,12 +335,7 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeKey& comman
     TRY(settle_terms(given, key->workspace, key->settings, after));
     changed = difference(key->settings, after);
     if (changed.changed == 0) return Decision{};
-    const bool leaves = !given.customer() && leaves_shared_account(given, key->settings, after);
-    if (leaves) {
-        after.account.reset();
-        changed = difference(key->settings, after);
-    }
-    TRY(require_fit_for(given, key->workspace, changed.after, after));
+    TRY(require_fit_for(given, key->workspace, changed.after));
     TRY(require_readable_overage(given, changed));
     if (changed.has(Setting::expires_at))
         TRY(require_lifetime(after));
@@ -362,14 +343,7 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeKey& comman
         TRY(require_lifetime(after, "/notBefore"));
     TRY(require_room(after, key->scopes));
     if (narrows(changed)) TRY(require_administrator_without(given, *key));
-    const std::uint32_t named = changed.changed;
     Decision decision = one_event(change_of(given, *key, std::move(changed)));
-    // The caller didn't ask to take the key out of its account, so its suspension must stay.
-    if (leaves && !key->is_suspended_deliberately() &&
-        has_suspended_account(given.state, key->settings))
-        decision.events.insert(decision.events.begin(), on_key_stream(*key, KeySuspended{key->id}));
-    fit_shared_account(given, key->id, after, named, decision.events);
-    release_copied_limits(given, *key, after, decision.events);
     update_adopted_rates(given, *key, after, decision.events);
     return decision;
 }
@@ -386,9 +360,7 @@ Result<Decision> decision_on(const Circumstances& given, const CreditKey& comman
     const std::int64_t held = quota_balance(*quota, given.state.use(key->id), given.now).credits;
     if (std::cmp_greater(command.units, std::min(credits_max - held, credits_max)))
         return Rejection{Refusal::too_many_credits, "/units", {std::to_string(credits_max)}};
-    Decision decision = one_event(on_key_stream(*key, KeyCredited{key->id, command.units}));
-    credit_shared_account(given, *key, command.units, decision.events);
-    return decision;
+    return one_event(on_key_stream(*key, KeyCredited{key->id, command.units}));
 }
 
 Result<Decision> decision_on(const Circumstances& given, const RotateKey& command) {

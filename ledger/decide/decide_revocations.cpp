@@ -4,7 +4,7 @@
 #include "ledger/decide/authorize.hpp"
 #include "ledger/decide/decide_edges.hpp"
 #include "ledger/decide/decide_keys.hpp"
-#include "ledger/inheritance/revocation_cause.hpp"
+#include "ledger/policy/owner_limits.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,12 +1,9 @@
 #include "ledger/decide/portal_keys.hpp"
 
-#include "ledger/inheritance/inheritance.hpp"
-#include "ledger/inheritance/successors.hpp"
 #include "ledger/policy/membership.hpp"
 #include "ledger/policy/owner_bounds.hpp"
+#include "ledger/policy/owner_limits.hpp"
 #include "ledger/policy/rate_succession.hpp"
-
-#include <utility>
 
 namespace keyledger { inline namespace ledger {
 namespace {
@@ -30,23 +27,19 @@ Result<Decision> create_in_portal(const Circumstances& given, const WorkspaceDoc
     const OwnerRecords owned = records_of(given, workspace.slug, session.owner);
     TRY(require_moderate_turnover(given, owned.keys));
     const KeyState* customer = given.state.customer(workspace.slug, session.owner);
-    const bool inherits = !customer && !gets_default_plan(given, workspace, session.owner);
     if (customer) {
         TRY(require_good_standing(given, *customer));
         key.settings.account = customer->id;
-    } else if (inherits) {
-        TRY(require_unsuspended_owner(given, owned));
-        TRY(inherit_terms(given, owned, key));
     }
-    Draft created = TRY(draft(key));
-    TRY(require_room_for_key(given, owned.keys));
     Decision decision;
-    if (inherits) {
-        decision.events = TRY(create_within_limits(given, owned, key, std::move(created)));
-    } else {
-        decision.events.push_back(std::move(created));
-        continue_rate_window(given, owned.keys, 0, decision.events);
+    decision.events.push_back(TRY(draft(key)));
+    if (!customer && !gets_default_plan(given, workspace, session.owner)) {
+        // The session can be from a node of 0.6.0, or from when there was a default plan.
+        if (session.names_limits()) return Rejection{Refusal::adoption_required};
+        TRY(require_no_better_terms(given, owned, key_created_by(given, decision.events.front())));
     }
+    TRY(require_room_for_key(given, owned.keys));
+    continue_rate_window(given, owned.keys, decision.events);
     return decision;
 }
 
@@ -56,8 +49,7 @@ Result<void> require_revivable(const Circumstances& given, const KeyState& key) 
     if (const KeyState* customer = given.state.customer(key.workspace, owner)) {
         TRY(require_good_standing(given, *customer));
     } else {
-        TRY(require_unsuspended_owner(given, owned));
-        if (successor_of(given, key)) return Rejection{Refusal::quota_not_shared};
+        TRY(require_no_better_terms(given, owned, key));
     }
     return require_room_for_key(given, owned.keys);
 }

@@ -14,7 +14,7 @@ namespace {
 // All that adoption can tell plain keys apart by.
 using PlainKeyKind = std::tuple<std::optional<KeyId>, KeyStatus, bool, bool>;
 
-// The portal leaves shared accounts behind, which matter only while they hold the balance.
+// Accounts named "Shared limits" matter only while they hold the balance.
 void add_accounts_of_keys(const Circumstances& given, const Holdings& held,
                           std::set<KeyId>& accounts) {
     for (const KeyState& key : held.keys) {

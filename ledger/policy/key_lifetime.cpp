@@ -18,16 +18,20 @@ Result<std::optional<Timestamp>> bounded_expiry(const WorkspaceDocument& workspa
     return std::optional(asked.value_or(latest));
 }
 
-std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, const KeyState& key,
-                                        Timestamp now) {
+bool is_renewable(const WorkspaceDocument& workspace, const KeyState& key) {
     // "expiresAt": "90d" counts from when the request was read, a moment before the token is made.
     constexpr Duration latest_expiry_slack = std::chrono::seconds(1);
     const std::optional<Timestamp>& expiry = key.settings.expires_at;
-    if (!workspace.max_key_lifetime || !expiry) return {};
+    if (!workspace.max_key_lifetime || !expiry) return false;
     const Timestamp latest = token_created_at(key) + *workspace.max_key_lifetime;
+    return *expiry <= latest && latest - *expiry < latest_expiry_slack;
+}
+
+std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, const KeyState& key,
+                                        Timestamp now) {
+    if (!is_renewable(workspace, key)) return {};
     const Timestamp renewed = now + *workspace.max_key_lifetime;
-    const bool is_latest = *expiry <= latest && latest - *expiry < latest_expiry_slack;
-    return is_latest && renewed != *expiry ? std::optional(renewed) : std::nullopt;
+    return renewed != key.settings.expires_at ? std::optional(renewed) : std::nullopt;
 }
 
 }}  // namespace keyledger::ledger

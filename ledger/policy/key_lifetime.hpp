@@ -14,8 +14,10 @@ Result<std::optional<Timestamp>> bounded_expiry(const WorkspaceDocument& workspa
                                                 Timestamp token_created,
                                                 const std::optional<Timestamp>& asked);
 
-// The expiry after a rotation at `now`, if the key expired as late as it was allowed to. Nothing if
-// its expiry stays.
+// Whether the key expires as late as the maximum allows, so that a rotation renews it.
+bool is_renewable(const WorkspaceDocument& workspace, const KeyState& key);
+
+// The expiry after a rotation at `now`. Nothing if it stays.
 std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, const KeyState& key,
                                         Timestamp now);
 

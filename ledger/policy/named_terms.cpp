@@ -167,6 +167,15 @@ Result<void> require_overage_of_customers(const Circumstances& given, const std:
     return {};
 }
 
+// PlanUsers doesn't count these accounts.
+bool has_shared_account_in_use(const Circumstances& given, std::string_view workspace,
+                               std::string_view plan) {
+    return given.state.any_key_on_plan(workspace, plan, [&](const KeyState& account) {
+        return is_shared_account(account) && !account.is_closed() &&
+               given.state.any_key_in(account, [](const KeyState& key) { return !key.revoked_at; });
+    });
+}
+
 }  // namespace
 
 Result<void> require_used_meters(const Circumstances& given, const WorkspaceState& before,
@@ -229,10 +238,13 @@ Result<void> require_valid_plan(const Circumstances& given, const WorkspaceDocum
     if (!after.is_for_customers()) return {};
     const bool has_overage = after.has_quota_overage();
     const char* const pointer = has_overage ? "/quota/overage" : "/namedLimits";
-    if (keys > 0 || accounts > customers) {
-        return Rejection{Refusal::plan_has_keys,
-                         pointer,
-                         {std::to_string(keys), std::to_string(accounts - customers)}};
+    std::int64_t plain = accounts - customers;
+    if (plain == 0 && keys == 0 && !before.terms.is_for_customers() &&
+        has_shared_account_in_use(given, workspace.slug, before.slug))
+        plain = 1;
+    if (keys > 0 || plain > 0) {
+        return Rejection{
+            Refusal::plan_has_keys, pointer, {std::to_string(keys), std::to_string(plain)}};
     }
     if (!has_overage) return {};
     return require_format(given, quota_overage_format, pointer);

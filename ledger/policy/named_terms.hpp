@@ -18,7 +18,7 @@ Result<void> require_valid_plan(const WorkspaceDocument& workspace, const PlanTe
 Result<void> require_valid_plan(const Circumstances& given, const WorkspaceDocument& workspace,
                                 const Plan& before, const PlanTerms& after);
 
-// For keys, plain accounts and portal sessions, which can have neither named limits nor overage.
+// For keys and plain accounts, which can have neither named limits nor overage.
 Result<void> require_plan_for_keys(const Plans& plans, const std::string& slug);
 
 // Checks only those of a customer's limits and caps that change. The others may no longer fit the

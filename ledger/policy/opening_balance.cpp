@@ -19,19 +19,18 @@ QuotaLimit quota_of_new(const Circumstances& given, const Draft& created) {
 }
 
 Draft first_charge(const Circumstances& given, const Draft& created, std::size_t previous,
-                   std::uint64_t cost, const QuotaBalance& balance, std::int64_t last_window) {
+                   std::uint64_t cost, const QuotaBalance& balance) {
     const QuotaLimit quota = quota_of_new(given, created);
     UseRow row = opening_row(given, created.stream.key, previous);
     row.cost = cost;
-    if (quota.is_calendar()) row.window = current_window(given, quota, last_window);
+    if (quota.is_calendar()) row.window = current_window(given, quota, 0);
     row.balance = balance;
     return on_uses_stream(system_slug, KeysUsed{{}, {std::move(row)}});
 }
 
-}  // namespace
-
+// Appends the credit and the charge that lead to `balance`.
 void open_balance(const Circumstances& given, std::size_t created, const QuotaBalance& balance,
-                  std::int64_t last_window, std::vector<Draft>& events) {
+                  std::vector<Draft>& events) {
     const Stream stream = events[created].stream;
     const std::int64_t credits = std::max<std::int64_t>(balance.credits, 0);
     const std::size_t previous = credits > 0 ? events.size() : created;
@@ -41,10 +40,10 @@ void open_balance(const Circumstances& given, std::size_t created, const QuotaBa
     }
     const std::uint64_t cost = quota_of_new(given, events[created]).limit +
                                static_cast<std::uint64_t>(credits - balance.remaining);
-    if (cost > 0)
-        events.push_back(
-            first_charge(given, events[created], previous, cost, balance, last_window));
+    if (cost > 0) events.push_back(first_charge(given, events[created], previous, cost, balance));
 }
+
+}  // namespace
 
 Result<void> open_imported_balance(const Circumstances& given, std::size_t created,
                                    const KeySettings& settings,
@@ -68,11 +67,11 @@ Result<void> open_imported_balance(const Circumstances& given, std::size_t creat
         const std::int64_t window = current_window(given, quota_of_new(given, events[created]), 0);
         correct_count(given, key, window, 0, quota->limit - units, events);
         // Recounts skip a key that has no row of use.
-        events.push_back(first_charge(given, events[created], created, 0, {left, 0}, 0));
+        events.push_back(first_charge(given, events[created], created, 0, {left, 0}));
         return {};
     }
     const auto limit = static_cast<std::int64_t>(quota->limit);
-    open_balance(given, created, {left, std::max<std::int64_t>(left - limit, 0)}, 0, events);
+    open_balance(given, created, {left, std::max<std::int64_t>(left - limit, 0)}, events);
     return {};
 }
 

@@ -10,13 +10,8 @@
 
 namespace keyledger { inline namespace ledger {
 
-// Appends the credit and the charge that lead to `balance`. `events[created]` creates a key with a
-// quota. `last_window` is the argument of current_window.
-void open_balance(const Circumstances& given, std::size_t created, const QuotaBalance& balance,
-                  std::int64_t last_window, std::vector<Draft>& events);
-
-// The same for an imported key or customer with these settings. If both `remaining` and `used` are
-// given, the lower balance holds.
+// Appends what gives an imported key or customer its balance. `events[created]` creates it, with
+// these settings. If both `remaining` and `used` are given, the lower balance holds.
 Result<void> open_imported_balance(const Circumstances& given, std::size_t created,
                                    const KeySettings& settings,
                                    std::optional<std::uint64_t> remaining,

@@ -52,6 +52,12 @@ Result<void> require_portal_caps(const Circumstances& given, const SetCustomer& 
                          command.changed == bit_of(Setting::overage_caps));
 }
 
+// An event of the same batch isn't stored yet. Only a portal user could aim for that.
+bool is_created_in_portal(const Circumstances& given, const KeyState& key) {
+    const std::optional<Envelope> created = given.state.envelope(key.created_seq);
+    return !created || created->request_id.starts_with(portal_request_prefix);
+}
+
 }  // namespace
 
 Result<void> require_portal_command(const Circumstances& given, const Command& command) {
@@ -117,12 +123,6 @@ Result<void> require_moderate_turnover(const Circumstances& given,
     for (const KeyState& key : owned.last(after_companys_key))
         if (!is_created_in_portal(given, key)) return {};
     return Rejection{Refusal::too_many_new_keys};
-}
-
-// An event of the same batch isn't stored yet. Only a portal user could aim for that.
-bool is_created_in_portal(const Circumstances& given, const KeyState& key) {
-    const std::optional<Envelope> created = given.state.envelope(key.created_seq);
-    return !created || created->request_id.starts_with(portal_request_prefix);
 }
 
 KeyState key_created_by(const Circumstances& given, const Draft& created) {

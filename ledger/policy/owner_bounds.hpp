@@ -28,8 +28,6 @@ Result<void> require_room_for_key(const Circumstances& given, std::span<const Ke
 // Keys are kept for ever, and a creation reads all of its owner's. This bounds their number.
 Result<void> require_moderate_turnover(const Circumstances& given, std::span<const KeyState> owned);
 
-// Reads the disk.
-bool is_created_in_portal(const Circumstances& given, const KeyState& key);
 // The key as it will be after the event that creates it.
 KeyState key_created_by(const Circumstances& given, const Draft& created);
 // When the key was revoked or expires; the latest possible time if neither.

@@ -40,11 +40,21 @@ std::uint32_t places_to_continue(const Circumstances& given, std::span<const Key
     return lines.empty() ? 0 : lines.front().places;
 }
 
+// Takes `places` in the rate window of the new key, without counting any usage.
+void open_rate_window(const Circumstances& given, const KeyId& id, std::uint32_t places,
+                      std::vector<Draft>& events) {
+    if (places == 0) return;
+    UseRow row = opening_row(given, id, events.size() - 1);
+    row.spent = places;
+    events.push_back(on_uses_stream(system_slug, KeysUsed{{}, {std::move(row)}}));
+    events.back().reason = "continues the rate window of an earlier key";
+}
+
 }  // namespace
 
 void continue_rate_window(const Circumstances& given, std::span<const KeyState> owned,
-                          std::size_t created, std::vector<Draft>& events) {
-    const KeyState key = key_created_by(given, events[created]);
+                          std::vector<Draft>& events) {
+    const KeyState key = key_created_by(given, events.front());
     const RateLimit* rate = terms_of(given.state, key).rate();
     const KeyState* account = account_of(given.state, key);
     if (!rate || (account && is_within(account->rate_limit(), std::optional(*rate)))) return;
@@ -52,22 +62,9 @@ void continue_rate_window(const Circumstances& given, std::span<const KeyState> 
     open_rate_window(given, key.id, places, events);
     // A light edge allows its share of a new key's limit without asking for the count.
     if (places < rate->limit || given.state.edges().running.empty()) return;
-    StatedSettings& settings = std::get<KeyCreated>(events[created].body).settings;
+    StatedSettings& settings = std::get<KeyCreated>(events.front().body).settings;
     const Timestamp next_window = std::min(window_end(given.now, rate->window), end_of(key));
     settings.not_before = std::max(settings.not_before, std::optional(next_window));
-}
-
-void open_rate_window(const Circumstances& given, const KeyId& id, std::uint32_t places,
-                      std::vector<Draft>& events) {
-    if (places == 0) return;
-    if (auto* charged = std::get_if<KeysUsed>(&events.back().body)) {
-        charged->rows.front().spent = places;
-        return;
-    }
-    UseRow row = opening_row(given, id, events.size() - 1);
-    row.spent = places;
-    events.push_back(on_uses_stream(system_slug, KeysUsed{{}, {std::move(row)}}));
-    events.back().reason = "continues the rate window of an earlier key";
 }
 
 }}  // namespace keyledger::ledger

@@ -276,7 +276,7 @@ void state_paid_debt(const Circumstances& given, KeyCredited& credited) {
     if (left < 0) credited.spent = std::min(credited.units, static_cast<std::uint64_t>(-left));
 }
 
-// Whether the events charge or credit the key, as those of an adoption or of the portal can. A
+// Whether the events charge or credit the key, as those of an adoption can. A
 // recount doesn't see that, so stating a whole balance would undo it.
 bool is_balance_drafted(const KeyId& key, std::span<const Draft> events) {
     return std::ranges::any_of(events, [&](const Draft& event) {

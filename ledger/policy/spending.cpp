@@ -76,11 +76,6 @@ void list_in_verdict(std::span<const JudgedLimit> limits, UseVerdict& verdict) {
 
 }  // namespace
 
-bool has_suspended_account(const LedgerView& state, const KeySettings& key) {
-    const KeyState* account = key.account ? state.key(*key.account) : nullptr;
-    return account && account->suspended_at;
-}
-
 const KeyState* account_of(const KeyRecords& state, const KeyState& key) {
     return key.settings.account ? state.key(*key.settings.account) : nullptr;
 }

@@ -12,7 +12,6 @@ namespace keyledger { inline namespace ledger {
 // Null if the key has none.
 const KeyState* account_of(const KeyRecords& state, const KeyState& key);
 KeyTerms terms_of(const LedgerView& state, const KeyState& key);
-bool has_suspended_account(const LedgerView& state, const KeySettings& key);
 
 // Falls back to UTC if the zone is unknown here. Both arguments must outlive the result.
 CalendarLookup calendar_of(const Circumstances& given, const QuotaLimit& quota);

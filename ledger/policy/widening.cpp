@@ -19,7 +19,7 @@ bool is_cap_widened(const SharedList<std::string>& cap, const SharedList<std::st
 bool is_widened(const KeySettings& before, const KeySettings& after) {
     // Callers resolve a key's account and plan. Keys of `system` have neither.
     static_assert(restricting_settings < 2 * bit_of(Setting::plan),
-                  "handle the new restriction here, in Restrictions, judge and inherit_from_owner");
+                  "handle the new restriction here, in Restrictions, judge and OwnerLimits");
     const std::vector<std::string>& origins = before.allowed_origins;
     const auto is_new = [&](const std::string& origin) {
         return std::ranges::count(origins, origin) == 0 && !matches_origin(origins, origin);

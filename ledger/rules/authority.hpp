@@ -18,7 +18,7 @@ namespace keyledger { inline namespace ledger {
 // The request ID of an event that a customer caused in the portal begins with this. No client can
 // pretend it: an X-Request-Id has no colon.
 inline constexpr std::string_view portal_request_prefix = "portal:";
-// The same for some revocations of reported tokens: see ledger/inheritance/revocation_cause.hpp.
+// The same for some revocations of reported tokens: see ledger/policy/owner_limits.hpp.
 inline constexpr std::string_view leak_request_prefix = "leak:";
 
 inline constexpr Duration portal_session_lasts_max = std::chrono::hours(1);
@@ -33,7 +33,7 @@ struct OwnerBounds {
     std::vector<std::string> environments;
     std::vector<std::optional<Resource>> resources;  // what keys are bound to
     std::optional<std::uint64_t> keys_max;           // neither revoked nor expired
-    // For new keys, unless the owner is a customer. Each one that is missing is inherited.
+    // No key gets these. They are ignored for a customer, and refused for any other owner.
     std::optional<KeyId> account;
     std::optional<QuotaLimit> quota;
     std::optional<RateLimit> rate_limit;
@@ -45,7 +45,9 @@ struct OwnerBounds {
     bool is_owner_erased = false;
     std::uint64_t opened_seq = 0;  // the first event after the opening; 0 if the token lacks it
 
-    bool names_limits() const { return account || quota || rate_limit || !plan.empty(); }
+    bool names_limits() const {
+        return account || quota || rate_limit || !plan.empty() || !billing_anchor.empty();
+    }
 };
 
 struct Authority {

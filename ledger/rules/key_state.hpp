@@ -131,7 +131,8 @@ struct KeyState {
     friend bool operator==(const KeyState&, const KeyState&) = default;
 };
 
-// Whether the portal created this account for an owner's keys. Only such accounts have a resource.
+// Whether the account is one named "Shared limits", which the portal of 0.6.0 or older created for
+// an owner's keys. Only such accounts have a resource.
 inline bool is_shared_account(const KeyState& account) {
     return account.is_account() && account.settings.resource;
 }

@@ -53,8 +53,8 @@ enum class Refusal : std::uint8_t {
     credential_ended,   // since the request was authenticated
     resource_reserved,  // only the server creates sessions and links
     is_session,         // a session or link can only be revoked
-    owner_suspended,    // a customer gets no new key while one of theirs is suspended
-    quota_not_shared,   // a customer's new key would add to their quota
+    owner_suspended,    // a suspended customer gets no new key in the portal
+    adoption_required,  // an owner who is not a customer would escape a limit in the portal
     owner_expired,
     too_many_new_keys,
     disk_low,  // nothing new is created on a disk that is nearly full
@@ -79,7 +79,7 @@ enum class Refusal : std::uint8_t {
     plan_exists,
     plan_in_use,
     too_many_plans,
-    unknown_plan,  // a key or a portal session names it
+    unknown_plan,  // a key or an account names it
     unknown_meter,
     meter_in_use,
     has_warnings,  // and the request has "refuseWarnings": true
@@ -92,7 +92,6 @@ enum class Refusal : std::uint8_t {
     cap_too_high,
     plan_for_customers,
     plan_has_keys,
-    plan_escaped,
     plan_is_default,
     customer_not_found,
     customer_required,

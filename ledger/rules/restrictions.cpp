@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cmath>
 
 namespace keyledger { inline namespace ledger {
 namespace {
@@ -76,18 +75,6 @@ bool is_within(const std::optional<QuotaLimit>& asked, const std::optional<Quota
     };
     return fits(&QuotaLimit::limit) &&
            (bound->overage == unlimited_overage || fits(&QuotaLimit::overage));
-}
-
-double allowance(const std::vector<AddressRange>& ranges) {
-    constexpr int address_bits = 128;
-    double addresses = 0;
-    for (const AddressRange& range : ranges)
-        addresses += std::ldexp(1.0, address_bits - range.prefix_bits);
-    return addresses;
-}
-
-double allowance(const RateLimit& rate) {
-    return rate.limit / static_cast<double>(rate.window.count());
 }
 
 double allowance(const QuotaLimit& quota) {

@@ -34,10 +34,7 @@ bool is_within(const std::vector<AddressRange>& asked, const std::vector<Address
 bool is_within(const std::optional<RateLimit>& asked, const std::optional<RateLimit>& bound);
 bool is_within(const std::optional<QuotaLimit>& asked, const std::optional<QuotaLimit>& bound);
 
-// How much a restriction allows, for ranking those of one kind: the number of addresses, or the
-// units per millisecond.
-double allowance(const std::vector<AddressRange>& ranges);
-double allowance(const RateLimit& rate);
+// The units per millisecond, for ranking quotas.
 double allowance(const QuotaLimit& quota);
 
 }}  // namespace keyledger::ledger

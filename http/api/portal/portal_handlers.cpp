@@ -7,7 +7,6 @@
 #include "http/wire/message.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/read_watch.hpp"
-#include "ledger/policy/named_terms.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/web_origin.hpp"
@@ -83,33 +82,24 @@ Result<void, Rejection> check_portal_bounds(const WorkspaceDocument& workspace,
     return {};
 }
 
-// Whether an owner who is not a customer can have this session.
-Result<void, Rejection> check_portal_terms(const AdminDoor& door, const WorkspaceState& workspace,
-                                           const OwnerBounds& bounds) {
-    if (workspace.document.require_customer) return Rejection{Refusal::customer_required, "/owner"};
-    if (!bounds.plan.empty() && !workspace.plans.find_live(bounds.plan))
-        return Rejection{Refusal::unknown_plan, "/plan", {bounds.plan}};
-    TRY(require_plan_for_keys(workspace.plans, bounds.plan));
-    if (!bounds.account) return {};
-    const auto named = door.past().key_at(*bounds.account, door.tables().applied());
-    if (!named || !named->state.is_account() || is_shared_account(named->state) ||
-        named->state.workspace != workspace.document.slug)
-        return Rejection{Refusal::unknown_account, "/account"};
-    if (named->state.is_closed()) return Rejection{Refusal::account_closed, "/account"};
-    if (named->state.is_customer()) return Rejection{Refusal::customer_mismatch, "/account"};
-    return {};
+// The session's fields that name limits.
+std::vector<std::string> limit_fields(const OwnerBounds& bounds) {
+    std::vector<std::string> names;
+    if (bounds.account) names.emplace_back("account");
+    if (!bounds.plan.empty()) names.emplace_back("plan");
+    if (!bounds.billing_anchor.empty()) names.emplace_back("billingAnchor");
+    if (bounds.quota) names.emplace_back("quota");
+    if (bounds.rate_limit) names.emplace_back("rateLimit");
+    return names;
 }
 
-// Applications from before their owners became customers still send these.
-void write_ignored_limits(JsonWriter& writer, const OwnerBounds& bounds) {
-    if (!bounds.names_limits() && bounds.billing_anchor.empty()) return;
-    writer.key("ignored").begin_array();
-    if (bounds.account) writer.value("account");
-    if (!bounds.plan.empty()) writer.value("plan");
-    if (!bounds.billing_anchor.empty()) writer.value("billingAnchor");
-    if (bounds.quota) writer.value("quota");
-    if (bounds.rate_limit) writer.value("rateLimit");
-    writer.end_array();
+// Whether an owner who is not a customer can have this session.
+Result<void, Rejection> check_portal_terms(const WorkspaceDocument& workspace,
+                                           const OwnerBounds& bounds) {
+    if (workspace.require_customer) return Rejection{Refusal::customer_required, "/owner"};
+    if (bounds.names_limits())
+        return Rejection{Refusal::adoption_required, "/" + limit_fields(bounds).front()};
+    return {};
 }
 
 void write_environments(JsonWriter& writer, const WorkspaceDocument& workspace,
@@ -215,20 +205,6 @@ std::string document_of(const PortalSession& session, const WorkspaceDocument& w
     return body;
 }
 
-// A limit alone is an exception to the plan, as in the body of a key.
-void take_window_from_plan(PortalSession& session, const Plans& plans) {
-    OwnerBounds& bounds = session.bounds;
-    const Plan* plan = plans.find(bounds.plan);
-    if (!bounds.quota || !session.omits_window || !plan || !plan->terms.quota) return;
-    QuotaOverride own = override_of(*bounds.quota);
-    own.set(QuotaPart::window, false);
-    own.set(QuotaPart::overdraft, bounds.quota->overdraft != 0);
-    bounds.quota = plan->terms.quota;
-    bounds.quota->overage = 0;
-    if (!bounds.billing_anchor.empty()) bounds.quota->anchor = 0;
-    apply_override(bounds.quota, own);
-}
-
 }  // namespace
 
 boost::asio::awaitable<Handled> PortalHandlers::open(Exchange& exchange,
@@ -247,12 +223,11 @@ Handled PortalHandlers::open_now(Exchange& exchange, const Caller& caller) const
     if (!workspace) return ApiError::internal;
     Result<void, Rejection> allowed = check_portal_bounds(workspace->document, session->bounds);
     const std::optional<PastKey> customer = portal_customer(door_, *workspace, session->bounds);
-    if (allowed && !customer) allowed = check_portal_terms(door_, *workspace, session->bounds);
+    if (allowed && !customer) allowed = check_portal_terms(workspace->document, session->bounds);
     if (customer && customer->state.is_closed())
         allowed = Rejection{Refusal::account_closed, "/owner"};
     // Keys of administrators have no customers.
     if (slug == system_slug) allowed = Rejection{Refusal::beyond_authority};
-    take_window_from_plan(*session, workspace->plans);
     // Older nodes refuse a token with this right, and none of them reads a ledger with meters.
     if (!customer || !is_sold_by_meter(workspace->document, customer->state))
         session->bounds.may_set_caps = false;
@@ -275,7 +250,9 @@ Handled PortalHandlers::open_now(Exchange& exchange, const Caller& caller) const
     JsonWriter writer(body);
     writer.begin_object();
     writer.field("url", base + "/portal/" + slug + "/#session=" + *token).field("token", *token);
-    if (customer) write_ignored_limits(writer, session->bounds);
+    // An application sends the same fields before and after it has adopted an owner.
+    if (session->bounds.names_limits())
+        write_texts(writer.key("ignored"), limit_fields(session->bounds));
     writer.field("expiresAt", session->ends).end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     return answer_json(exchange, 201, std::move(body));

@@ -2,7 +2,6 @@
 
 #include "http/verify/key_document.hpp"
 #include "ledger/base/unicode.hpp"
-#include "ledger/inheritance/inheritance.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/key_terms.hpp"
 #include "ledger/rules/statement_sums.hpp"
@@ -10,7 +9,6 @@
 #include "projections/export/statement_json.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/running_period.hpp"
-#include "projections/history/stored_keys.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/tables/key_search.hpp"
 
@@ -103,29 +101,13 @@ std::string_view portal_plan_name(const Plans& plans, const std::string& slug) {
 }
 
 bool PortalMeters::read_more() {
-    if (session_.bound_owner->is_owner_erased) return false;
-    if (!unread_) read_paid();
-    if (read_records()) return true;
-    if (!owned_) return false;
-    std::ranges::sort(owned_->keys, {}, &KeyState::created_seq);
-    const StoredKeys records(door_.tables(), &door_.history());
-    inherited_cap_ =
-        SharedList(inherited_scope_limit(records, workspace_, session_, *owned_, door_.now()));
-    return false;
-}
-
-bool PortalMeters::read_records() {
     const OwnerBounds& bounds = *session_.bound_owner;
+    if (bounds.is_owner_erased) return false;
+    if (!unread_) read_paid();
     const Tables& tables = door_.tables();
     const WorkspaceEntry& entry = tables.workspace(workspace_.document.slug);
     const ReadGuard reading = tables.read();
-    if (!unread_) {
-        unread_ = places_with(tables, entry, owner_term(bounds.owner));
-        const auto has_cap = [](const Plan& plan) { return plan.terms.scopes.has_value(); };
-        if (!customer_ && std::ranges::any_of(workspace_.plans.all(), has_cap)) owned_.emplace();
-        if (const auto account = metered_account(bounds.account))
-            of_accounts_.emplace(account->id, Users{});
-    }
+    if (!unread_) unread_ = places_with(tables, entry, owner_term(bounds.owner));
     for (std::size_t i = 0; i < meter_records_per_step && !unread_->empty(); ++i) {
         add(entry.keys[unread_->back()]->state());
         unread_->pop_back();
@@ -149,7 +131,7 @@ std::optional<KeyState> PortalMeters::metered_account(const std::optional<KeyId>
     const KeyEntry* entry = id ? door_.tables().find_key(*id) : nullptr;
     if (!entry || customer_) return {};
     KeyState account = entry->state();
-    // The account that a session names may have become another owner's customer.
+    // A closed account has no meter, and a customer's is for their own sessions.
     if (account.is_customer() || account.is_closed()) return {};
     if (!has_meter(account) && !account.suspended_at) return {};
     return account;
@@ -157,12 +139,10 @@ std::optional<KeyState> PortalMeters::metered_account(const std::optional<KeyId>
 
 void PortalMeters::add(const KeyState& record) {
     const OwnerBounds& bounds = *session_.bound_owner;
-    if (owned_ && tidied(record.settings.owner) == bounds.owner)
-        (record.is_account() ? owned_->accounts : owned_->keys).push_back(record);
     if (record.is_account()) {
         const bool is_in_reach = reaches_whole_environment(bounds, record.environment);
         if (is_in_reach && tidied(record.settings.owner) == bounds.owner &&
-            !is_shared_account(record) && metered_account(record.id))
+            metered_account(record.id))
             of_accounts_.emplace(record.id, Users{});
         return;
     }

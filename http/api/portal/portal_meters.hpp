@@ -3,7 +3,6 @@
 
 #include "http/door/admin_door.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/policy/owner_bounds.hpp"
 #include "projections/statements/statement_search.hpp"
 
 #include <cstddef>
@@ -50,9 +49,9 @@ public:
     bool read_more();
     // Writes `customer`, `meters` and `metersTotal`, but no ID, name or metadata of an account.
     void write(JsonWriter& writer) const;
-    // What plans will allow the session's next key, once all records are read.
-    const SharedList<std::string>& scope_cap() const {
-        return customer_ ? customer_->state.plan.scopes : inherited_cap_;
+    // What the customer's plan allows the session's next key.
+    SharedList<std::string> scope_cap() const {
+        return customer_ ? customer_->state.plan.scopes : SharedList<std::string>();
     }
 
 private:
@@ -64,7 +63,6 @@ private:
     using Meters = std::map<KeyId, Users>;
 
     void read_paid();
-    bool read_records();
     void add(const KeyState& record);
     std::optional<KeyState> metered_account(const std::optional<KeyId>& id) const;
     void write_meter(JsonWriter& writer, const PastKey& found, const Users& users) const;
@@ -80,8 +78,6 @@ private:
     Users of_customer_;
     std::optional<std::vector<std::size_t>> unread_;  // places in the workspace
     Meters of_accounts_, of_keys_;
-    std::optional<OwnerRecords> owned_;  // only if they can pass on a cap
-    SharedList<std::string> inherited_cap_;
 };
 
 }}  // namespace keyledger::http

@@ -36,6 +36,11 @@ bool succeeds(const Then& then) {
     return then.result().has_value();
 }
 
+CreateKey with_quota(CreateKey create) {
+    create.settings.quota = QuotaLimit{.limit = 10, .window = 24h};
+    return create;
+}
+
 }  // namespace
 
 TEST_CASE("a customer creates, rotates and revokes their own keys, and does nothing else") {
@@ -111,12 +116,50 @@ TEST_CASE("a key stays within what the session allows") {
 TEST_CASE("an owner has no more keys than the session allows, revoked and expired ones aside") {
     CreateKey brief = mine(8);
     brief.settings.expires_at = noon + 1h;
-    Given ledger =
-        given(made(document("acme")), made(mine(7)), made(brief), made(key_of(9, "customer-43")));
+    Given ledger = given(made(document("acme")), made(mine(7)), made(key_of(9, "customer-43")));
     OwnerBounds bounds = customer();
+    REQUIRE(succeeds(ledger.when(asked_for(bounds, brief))));
     bounds.keys_max = 2;
     ledger.when(asked_for(bounds, mine(10))).then(Rejection{Refusal::too_many_keys, "", {"2"}});
     CHECK(succeeds(ledger.when(asked_for(bounds, mine(10)), noon + 1h)));
+}
+
+TEST_CASE("a limit of any key keeps an owner who is not a customer from getting another") {
+    CreateKey limited = mine(7);
+    SECTION("a quota") {
+        limited = with_quota(limited);
+    }
+    SECTION("a rate limit") {
+        limited.settings.rate_limit = RateLimit{5, 1s};
+    }
+    SECTION("an expiry") {
+        limited.settings.expires_at = noon + 1h;
+    }
+    SECTION("origins") {
+        limited.settings.allowed_origins = {"https://example.com"};
+    }
+    limited.environment = GENERATE("live", "test");
+    Given ledger = given(made(document("acme")), made(limited));
+    ledger.when(asked_for(customer(), mine(8))).then(Refusal::adoption_required);
+    CHECK(
+        succeeds(ledger.when(asked_for(customer(), RotateKey{key_id(7), digest_of(9), "x", 0ms}))));
+    ledger.when(asked_for(customer(), RevokeKey{key_id(7)})).then(KeyRevoked{key_id(7)});
+    ledger.when(asked_for(customer(), mine(8)), noon + 2h).then(Refusal::adoption_required);
+}
+
+TEST_CASE("a key stops counting once the company has revoked it and given another") {
+    Given ledger = given(made(document("acme")), made(with_quota(mine(7))));
+    ledger.when(asked_by(bound_authority(1, "acme"), RevokeKey{key_id(7)}))
+        .then(KeyRevoked{key_id(7)});
+    ledger.when(asked_for(customer(), mine(9))).then(Refusal::adoption_required);
+    ledger.and_given(noon, made(mine(8)));
+    CHECK(succeeds(ledger.when(asked_for(customer(), mine(9)))));
+}
+
+TEST_CASE("a session that names limits creates no key for an owner who is not a customer") {
+    OwnerBounds bounds = customer();
+    bounds.quota = QuotaLimit{.limit = 10, .window = 24h};
+    given(made(document("acme"))).when(asked_for(bounds, mine(7))).then(Refusal::adoption_required);
 }
 
 }  // namespace keyledger::owner_bounds_test

@@ -5,7 +5,7 @@ import type { Problem } from '../api';
 import { Icon } from '../parts/icons';
 import { useShared } from '../store';
 import { isOver, session } from './session';
-import { rotateVerb, text } from './text';
+import { text } from './text';
 
 function sentence({ status, rule, message }: Problem, { change, unreadable }: Properties): string {
   const texts = text.problem;
@@ -14,15 +14,9 @@ function sentence({ status, rule, message }: Problem, { change, unreadable }: Pr
   if (rule === 'too_many_keys') return texts.tooManyKeys(session.value?.keysMax ?? 0);
   if (rule === 'owner_suspended') return `${texts.ownerSuspended} ${texts.contact(company)}`;
   if (rule === 'owner_expired') return `${texts.ownerExpired} ${texts.contact(company)}`;
-  if (rule === 'customer_required' || rule === 'plan_escaped') {
-    return `${texts.noFurtherKey} ${texts.contact(company)}`;
-  }
+  if (rule === 'customer_required') return `${texts.noFurtherKey} ${texts.contact(company)}`;
+  if (rule === 'adoption_required') return texts.adoptionRequired(company);
   if (rule === 'too_many_new_keys') return texts.tooManyNewKeys;
-  if (rule === 'quota_not_shared') {
-    const mayRenew = session.value?.rights.includes('rotate');
-    const remedy = mayRenew ? texts.renewInstead(rotateVerb()) : texts.contact(company);
-    return `${texts.noFurtherKey} ${remedy}`;
-  }
   if (rule === 'key_revoked') return texts.revoked;
   if (status === 0) return texts.noAnswer;
   if (status === 403) return texts.forbidden;

@@ -244,12 +244,13 @@ export const en = {
     tooManyKeys: (most: number) =>
       `This account can have ${count(most, 'key', 'keys')} at most. Revoke one first. ` +
       'Keys that aren’t shown here count too.',
-    ownerSuspended: 'Your account or one of your keys is suspended, so you can’t get a new key.',
+    ownerSuspended: 'Your account is suspended, so you can’t get a new key.',
     ownerExpired: 'Your access has ended, so you can’t get a new key.',
     tooManyNewKeys: 'You have created too many keys recently. Try again later.',
     noFurtherKey: 'Your limits don’t allow another key.',
-    renewInstead: (verb: string) =>
-      `If you need a new token, ${verb.toLowerCase()} the key you have.`,
+    adoptionRequired: (company: string) =>
+      'Another key can’t share your limits yet. ' +
+      `Ask ${company} to adopt your keys into a customer account.`,
     contact: (company: string) => `Contact ${company} for help.`,
     revoked: 'This key was already revoked.',
     broken: 'This page has stopped working.',

@@ -245,12 +245,13 @@ export const es: typeof en = {
     tooManyKeys: (most: number) =>
       `Esta cuenta admite ${count(most, 'clave', 'claves')}: antes hay que revocar una. ` +
       'También cuentan las claves que no aparecen aquí.',
-    ownerSuspended: 'Su cuenta o una de sus claves está suspendida: no puede obtener otra clave.',
+    ownerSuspended: 'Su cuenta está suspendida: no puede obtener otra clave.',
     ownerExpired: 'Su acceso ha terminado: no puede obtener otra clave.',
     tooManyNewKeys: 'Ha creado demasiadas claves en poco tiempo. Inténtelo más tarde.',
     noFurtherKey: 'Sus límites no permiten otra clave.',
-    renewInstead: (verb: string) =>
-      `Si necesita un nuevo token, puede ${verb.toLowerCase()} la clave que ya tiene.`,
+    adoptionRequired: (company: string) =>
+      'Sus límites aún no se pueden compartir con otra clave. ' +
+      `Pida a ${company} que adopte sus claves en una cuenta de cliente.`,
     contact: (company: string) => `Para obtener ayuda, contacte con ${company}.`,
     revoked: 'Esta clave ya estaba revocada.',
     broken: 'Esta página dejó de funcionar.',
