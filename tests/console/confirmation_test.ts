@@ -69,9 +69,7 @@ export default run({
     isEqual(await askingFirst(true, [200]), [first, 200]);
     isEqual(await askingFirst(true, [409, warnings], [200]), [first, 'It pays.', second, 200]);
     isEqual(await askingFirst(false, [409, warnings]), [first, 'It pays.', 409]);
-    const refusing = (pointer: string): [number, object] => [400, { errors: [{ pointer }] }];
-    isEqual(await askingFirst(true, refusing('/quota')), [first, 400]);
-    isEqual(await askingFirst(false, refusing('/refuseWarnings'), [200]), [first, second, 200]);
+    isEqual(await askingFirst(true, [400, { errors: [{ pointer: '/quota' }] }]), [first, 400]);
   },
   'what the session may do, or the key may not, asks nothing': async () => {
     isEqual(await (await start(rotate, [200])).outcome, 200);

@@ -5,7 +5,6 @@ import secrets
 from browser_case import expect
 from harness.cluster import STEADY_ELECTION
 from harness.light_edge import LightEdge, make_group
-from harness.program import eventually
 from job_case import PHONE, JobCase
 from playwright.sync_api import Page
 
@@ -14,27 +13,6 @@ def preview_erasure(page: Page) -> None:
     page.get_by_role("main").get_by_role("textbox").first.fill("ada@example.com")
     page.keyboard.press("Enter")
     expect(page.get_by_role("dialog").get_by_role("radio")).to_have_count(2)
-
-
-class Formats(JobCase):
-    @classmethod
-    def start(cls, *arguments: str) -> None:
-        super().start(*arguments, "--format-max", "4")
-
-    def test_the_events_say_that_refusals_are_not_recorded(self) -> None:
-        page = self.signed_in("#/events")
-        page.get_by_label("Refused requests").check()
-        expect(page.get_by_text("a ledger records no admin requests")).to_be_visible()
-
-    def test_an_erasure_says_that_it_will_move_the_format(self) -> None:
-        self.admin_key("for eva@example.com")
-        page = self.signed_in("#/data")
-        page.get_by_role("main").get_by_role("textbox").first.fill("eva@example.com")
-        page.keyboard.press("Enter")
-        expect(page.get_by_text("This moves the ledger to format 4")).to_be_visible()
-        page.get_by_role("button", name="Erase permanently").click()
-        expect(page.get_by_role("list", name="Nodes")).to_be_visible()
-        eventually(lambda: self.root.get("/v1/cluster").json["format"] == 4)
 
 
 class FeedCopies(JobCase):

@@ -129,7 +129,6 @@ class Requests(BrowserCase):
         self.server.client("wrong").get("/v1/webhooks")
         expect(page.get_by_role("row", name="GET /v1/webhooks 401")).to_contain_text("Anonymous")
         expect(page.get_by_role("row", name="GET /v1/events 200")).to_have_count(0)
-        expect(page.get_by_text("Below format 5")).to_have_count(0)
 
 
 class Audit(BrowserCase):

@@ -137,7 +137,7 @@ class Team(SignOnCase):
         button(page, "Suspend… Flo").click()
         page.get_by_label("End these too").check()
         choice = page.get_by_label("Remove their sign-on rules")
-        # An older node refuses the choice, which must not take its checkbox away.
+        # A refusal of the choice must not take its checkbox away.
         refusal = {"code": "invalid_request", "detail": "endRules: unknown"}
         page.route("**/*:offboard?*", lambda to: to.fulfill(status=400, json=refusal), times=1)
         choice.check()

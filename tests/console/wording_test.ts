@@ -43,7 +43,7 @@ export default run({
     isEqual(usesOf(/secret/i, others).filter(([, one]) => !adjective.test(one)), []);
   },
   'a check is denied; only other requests are refused': () => {
-    const others = /^(eventsKinds\.refusals|signOnDenied|clusterDisk\w+|formatLacksRequests)$/;
+    const others = /^(eventsKinds\.refusals|signOnDenied|clusterDisk\w+)$/;
     isEqual(usesOf(/refus|recha[zc]/i, others), []);
   },
   'a key is rotated; only the leases of edges are renewed': () => {

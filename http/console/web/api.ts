@@ -90,15 +90,13 @@ export const changesSent = new Shared(0);
 
 const retries = [1, 2, 4, 8];
 const secondTry = 0.5;
-// Parameters that nodes of the version before this one refuse. During an upgrade it does without.
-const newer = /\b(order=newest|counts=true|health=true)&?/;
 // The newest event that any answer has shown: no later answer may be older.
 let seen = 0;
 
 export async function call<Body>(path: string, options: Call = {}): Promise<Answer<Body>> {
   const reads = options.reads || (options.method ?? 'GET') === 'GET';
   const sent = { ...options };
-  let place = (options.method ?? 'GET') === 'GET' && !options.now ? caller.place(path) : path;
+  const place = (options.method ?? 'GET') === 'GET' && !options.now ? caller.place(path) : path;
   if (!reads) sent.idempotencyKey ??= crypto.randomUUID();
   for (let attempt = 0; ; attempt++) {
     try {
@@ -109,10 +107,6 @@ export async function call<Body>(path: string, options: Call = {}): Promise<Answ
       if (!(error instanceof Problem)) throw error;
       if (error.status === 401 && !options.signsIn) {
         await caller.signInAgain();
-        continue;
-      }
-      if (error.status === 400 && newer.test(place)) {
-        place = place.replace(newer, '');
         continue;
       }
       // Nothing was changed. A node that does not know a new session yet says so too.

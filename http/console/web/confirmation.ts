@@ -36,13 +36,11 @@ export async function change<Body>(path: string, options: Call = {}): Promise<An
   try {
     return await authorized<Body>(path, { ...options, body, idempotencyKey });
   } catch (error) {
-    const { rule, fields, warnings: details } = asProblem(error);
-    const isOlderLeader = fields.some(({ pointer }) => pointer === '/refuseWarnings');
-    if (rule === 'has_warnings') {
-      const saves = await new Promise((answer) => warned.set({ details, answer }));
-      warned.set(null);
-      if (!saves) throw error;
-    } else if (!isOlderLeader) throw error;
+    const { rule, warnings: details } = asProblem(error);
+    if (rule !== 'has_warnings') throw error;
+    const saves = await new Promise((answer) => warned.set({ details, answer }));
+    warned.set(null);
+    if (!saves) throw error;
     return authorized(path, options);
   }
 }

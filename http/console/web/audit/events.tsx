@@ -6,7 +6,6 @@ import { usePages } from '../pages';
 import { changeOf } from '../parts/change';
 import { CopyButton } from '../parts/copy';
 import { Empty } from '../parts/empty';
-import { UnrecordedRequestsNote } from '../parts/format_note';
 import { Icon } from '../parts/icons';
 import { More } from '../parts/more';
 import { Subject } from '../parts/subject';
@@ -129,7 +128,6 @@ export function Events(): ReactElement {
           </label>
         ))}
       </fieldset>
-      {chosen.includes('refusals') && <UnrecordedRequestsNote />}
       <Trouble problem={found.problem} again={found.again} />
       {waiting.length > 0 && (
         <div className="pages">

@@ -1,7 +1,6 @@
 // Makes the key with which a gateway or an application checks the keys of one workspace.
 
 import { useState, type ReactElement } from 'react';
-import { checkScopeFormat, useHasFormat } from '../ledger_format';
 import { Reveal } from '../parts/reveal';
 import { Trouble } from '../parts/trouble';
 import { useWriting } from '../reading';
@@ -9,6 +8,8 @@ import { may, session } from '../session';
 import { text } from '../text';
 import type { KeyAndToken } from '../types';
 import { systemWorkspace } from '../workspaces';
+
+const scope = 'keys:check';
 
 interface Properties {
   slug: string;
@@ -20,8 +21,6 @@ interface Properties {
 export function OwnKey({ slug, name, isFirst, onMade }: Properties): ReactElement {
   const [made, setMade] = useState<KeyAndToken | null>(null);
   const { busy, problem, write } = useWriting();
-  const onlyChecks = useHasFormat(checkScopeFormat);
-  const scope = onlyChecks ? 'keys:check' : 'keys:verify';
   if (session.value?.workspace || !may('keys:write') || !may(scope)) {
     return <p>{text.connectAskAdmin(scope)}</p>;
   }
@@ -37,9 +36,7 @@ export function OwnKey({ slug, name, isFirst, onMade }: Properties): ReactElemen
   };
   return (
     <div>
-      <p className={onlyChecks ? 'muted' : 'banner warn'}>
-        {onlyChecks ? text.connectOwnChecks : text.connectOwnOldFormat}
-      </p>
+      <p className="muted">{text.connectOwnChecks}</p>
       <button type="button" className="beneath" disabled={busy} onClick={() => void create()}>
         {isFirst ? text.connectCreateOwn : text.connectCreateAnother}
       </button>

@@ -5,7 +5,6 @@ import { asProblem, call, Problem, query } from '../api';
 import { useForm } from '../form';
 import { Ask, Reason } from '../parts/ask';
 import { Tick } from '../parts/fields';
-import { FormatNote } from '../parts/format_note';
 import { More } from '../parts/more';
 import { Table } from '../parts/table';
 import { Trouble } from '../parts/trouble';
@@ -15,7 +14,6 @@ import type { AdoptedOwner, Adoption } from '../schema';
 import { announce } from '../store';
 import { text } from '../text';
 import { number } from '../text/formats';
-import { customersFormat } from './record';
 
 const ownersPerRequest = 200;
 // A session may make 20 requests a second.
@@ -102,7 +100,6 @@ export function Adopt(properties: Properties): ReactElement {
       {...{ writing, send, onClose }}
     >
       <p>{text.adoptHelp}</p>
-      <FormatNote needs={customersFormat} />
       <fieldset disabled={done !== null}>
         <Tick {...field} name="mergeLimits" label={text.adoptMerge} />
         <Tick {...field} name="ignoreExpiry" label={text.adoptExpiring} />

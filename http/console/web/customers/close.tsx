@@ -3,11 +3,10 @@
 import type { ReactElement } from 'react';
 import { useForm } from '../form';
 import { Ask, Reason } from '../parts/ask';
-import { FormatNote } from '../parts/format_note';
 import { Typed } from '../parts/typed';
 import { text } from '../text';
 import type { Key } from '../types';
-import { customerName, customersFormat } from './record';
+import { customerName } from './record';
 
 export function CloseAccount({ item, onClose }: { item: Key; onClose: () => void }): ReactElement {
   const { form, field, writing } = useForm({ reason: '' });
@@ -28,7 +27,6 @@ export function CloseAccount({ item, onClose }: { item: Key; onClose: () => void
       </p>
       <Reason {...field} />
       <Typed name={name} phrase={text.customerCloseType} />
-      {!item.customerSince && <FormatNote needs={customersFormat} />}
     </Ask>
   );
 }

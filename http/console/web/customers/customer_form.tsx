@@ -7,7 +7,6 @@ import { useForm, type Field } from '../form';
 import { Ask, Reason } from '../parts/ask';
 import { NumberField, TextField } from '../parts/fields';
 import { Fold } from '../parts/fold';
-import { FormatNote } from '../parts/format_note';
 import { usePlanOf } from '../plans/known_plans';
 import { LimitEditors } from '../plans/limit_editor';
 import { isRate, rowsUnder } from '../plans/limit_rows';
@@ -20,7 +19,7 @@ import { announce } from '../store';
 import { text } from '../text';
 import { numberOrText } from '../text/formats';
 import type { Key, Workspace } from '../types';
-import { customerName, customerPath, customersFormat, settingsPath } from './record';
+import { customerName, customerPath, settingsPath } from './record';
 
 function formOf(of: Partial<Key>) {
   const expires = of.expiresAt ? dayOf(of.expiresAt) : '';
@@ -119,7 +118,6 @@ export function NewCustomer({ workspace, owner, onCreated, onClose }: Properties
       writing={{ ...writing, problem }}
       {...{ send, onClose }}
     >
-      <FormatNote needs={customersFormat} />
       <div className="fields">
         <TextField
           {...field}

@@ -4,8 +4,6 @@
 import { text } from '../text';
 import type { Key } from '../types';
 
-export const customersFormat = 5;
-
 // A customer needs no name.
 export function customerName({ name, owner }: Pick<Key, 'name' | 'owner'>): string {
   return name || owner || text.keysErased;

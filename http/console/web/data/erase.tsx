@@ -107,7 +107,6 @@ export function EraseDialog({ subject, name, onClose, onErased }: Properties): R
         {found?.keptBlocks && <p>{text.eraseKeepsBlock}</p>}
         {found?.unblocks && <Warning>{text.eraseUnblocks}</Warning>}
         {found && <Remaining of={found} />}
-        {found?.movesToFormat && <p>{text.formatMoves(found.movesToFormat)}</p>}
         {!isEmpty && <Reason {...field} />}
         {found && <NeverErased of={found} />}
       </div>

@@ -28,7 +28,7 @@ export function usePlanName(workspace: string, slug: string | null | undefined):
 export const metersOf = (workspace: string): string[] =>
   Object.keys(workspaces.value?.find(({ slug }) => slug === workspace)?.meters ?? {});
 
-// Whether a portal session should name the right `caps`, which older nodes refuse.
+// Whether a portal session should name the right `caps`.
 export const useHasCaps = (workspace: string): boolean =>
   usePlans(workspace).body?.items.some((one) => one.namedLimits || one.quota?.overage) ||
   metersOf(workspace).length > 0;

@@ -3,10 +3,8 @@
 
 import { useState, type ReactElement } from 'react';
 import type { Field } from '../form';
-import { metersFormat, overageFormat } from '../ledger_format';
 import { NumberField, TextField } from '../parts/fields';
 import { Fold } from '../parts/fold';
-import { FormatNote } from '../parts/format_note';
 import { Picks } from '../parts/picks';
 import { SelectField } from '../parts/select';
 import { takesAnchor } from '../screens/limit_form';
@@ -143,10 +141,6 @@ function Editor(of: RowProperties): ReactElement {
         {isOpen && <Period {...of} />}
         {isOpen && sells && (isRate(row) ? <Counted {...of} /> : <Beyond {...of} />)}
       </div>
-      {isLimit(row) && name && !row.isPlaced && <FormatNote needs={metersFormat} />}
-      {isLimit(row) && !name && row.beyond && (row.beyond !== 'deny' || row.isException) && (
-        <FormatNote needs={overageFormat} because={text.limitFormat} />
-      )}
       {isOpen && (
         <div className="limit-more">
           <Advanced {...of} />

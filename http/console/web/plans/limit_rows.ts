@@ -118,7 +118,7 @@ export function overdraftUnits(row: LimitRow): number | undefined {
 
 type Parts = Record<string, unknown>;
 
-// The parts that both places have. Older nodes refuse an overdraft or overage, even one of 0.
+// The parts that both places have.
 function partsOf(row: LimitRow): Parts {
   const zero = row.isException ? 0 : undefined;
   const overages = { deny: zero, some: numberOrText(row.overage), unlimited: 'unlimited' };

@@ -1,13 +1,10 @@
 // Creates, changes and deletes a plan.
 
 import { useState, type ReactElement } from 'react';
-import { customersFormat } from '../customers/record';
 import { useForm } from '../form';
-import { metersFormat } from '../ledger_format';
 import { Ask, Reason } from '../parts/ask';
 import { TextField, Tick } from '../parts/fields';
 import { Fold } from '../parts/fold';
-import { FormatNote } from '../parts/format_note';
 import { useWriting } from '../reading';
 import type { Plan } from '../schema';
 import { RateFields } from '../screens/limit_fields';
@@ -19,7 +16,7 @@ import { text } from '../text';
 import { list } from '../text/formats';
 import type { Workspace } from '../types';
 import { LimitEditors } from './limit_editor';
-import { isRate, newRow, overdraftUnits, rowsOfPlan } from './limit_rows';
+import { isRate, newRow, rowsOfPlan } from './limit_rows';
 
 function slugOf(name: string): string {
   const plain = name.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().slice(0, 64);
@@ -114,8 +111,6 @@ export function PlanDialog({ workspace, plan, onClose }: Properties): ReactEleme
           </div>
         </div>
       </Fold>
-      {form.capsScopes && <FormatNote needs={metersFormat} />}
-      {(form.keyRate || form.rows.some(overdraftUnits)) && <FormatNote needs={customersFormat} />}
       {usersOf(plan) && <p className="banner warn">{text.planAffects(usersOf(plan))}</p>}
       <Reason {...field} />
     </Ask>

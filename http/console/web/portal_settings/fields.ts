@@ -41,7 +41,7 @@ export function brandOf({ color, font, radius, logo, darkLogo }: PortalFields): 
   };
 }
 
-// It leaves out what wasn't edited, which a node of an older version may not know.
+// It leaves out what wasn't edited.
 export function patchOf(form: PortalFields, old: PortalFields): PortalSettings {
   const patch: PortalSettings = {};
   const brand = brandOf(form);

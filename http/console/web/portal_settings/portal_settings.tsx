@@ -2,9 +2,7 @@
 
 import type { FormEvent, ReactElement } from 'react';
 import { useForm, type Field } from '../form';
-import { metersFormat } from '../ledger_format';
 import { TextField } from '../parts/fields';
-import { FormatNote } from '../parts/format_note';
 import type { WorkspaceProperties } from '../parts/in_workspace';
 import { SelectField } from '../parts/select';
 import { Title } from '../parts/title';
@@ -182,7 +180,6 @@ function Rules(field: Field<PortalFields>): ReactElement {
         value={form.statements}
         onChange={(statements) => change({ statements })}
       />
-      {form.statements && <FormatNote needs={metersFormat} />}
       <TextField
         {...field}
         name="origins"

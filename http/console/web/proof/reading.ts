@@ -8,7 +8,7 @@ import { verifyKeyProof } from './key_proof';
 import { download, fileNameOf, type Sink } from './saved';
 import { ProofError } from './tree';
 
-export type Unavailable = 'slow' | 'tooLong' | 'noCrypto' | 'file';
+export type Unavailable = 'slow' | 'noCrypto' | 'file';
 export type Verdict =
   | { state: 'checking'; progress?: Progress }
   | { state: 'verified'; history: ProvedHistory; verifierKey: string }
@@ -63,8 +63,7 @@ async function readVerifierKey(stop: AbortSignal): Promise<string> {
 function reasonOf(error: unknown): Unavailable | Problem {
   if (error instanceof DOMException && error.name !== 'NotSupportedError') return 'file';
   if (!(error instanceof Problem)) return 'noCrypto';
-  if (error.status === 202) return 'slow';
-  return error.status === 413 ? 'tooLong' : error;
+  return error.status === 202 ? 'slow' : error;
 }
 
 export interface Job extends Pick<Options, 'asked' | 'keep'> {

@@ -29,14 +29,8 @@ export function useOffboarding(item: Key, { write }: Writing): Offboarding {
   const [endWidened, setEndWidened] = useState(false);
   const [endRules, setEndRules] = useState(false);
   const path = `keys/${item.id}:`;
-  // Older nodes refuse members that they don't know, so these two are sent only when chosen.
   const request = useMemo(
-    () => ({
-      keep,
-      customerKeys: choice || 'keep',
-      ...(endWidened && { endWidened }),
-      ...(endRules && { endRules }),
-    }),
+    () => ({ keep, customerKeys: choice || 'keep', endWidened, endRules }),
     [keep, choice, endWidened, endRules],
   );
   const preview = usePreview<Page<Descendant>>(

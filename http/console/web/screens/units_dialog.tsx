@@ -1,11 +1,10 @@
 // Adds or takes back credits, and charges or refunds units.
 
 import type { ReactElement } from 'react';
-import { customerName, customersFormat } from '../customers/record';
+import { customerName } from '../customers/record';
 import { useForm } from '../form';
 import { Ask, Reason } from '../parts/ask';
 import { NumberField } from '../parts/fields';
-import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
 import { metersOf } from '../plans/known_plans';
 import type { RefundResult } from '../schema';
@@ -83,7 +82,6 @@ export function UnitsDialog(properties: Properties): ReactElement {
         required
       />
       <Reason {...field} />
-      {kind === 'withdraw' && !item.customerSince && <FormatNote needs={customersFormat} />}
     </Ask>
   );
 }

@@ -1,7 +1,6 @@
 // The server's roles, which are names for sets of scopes, and the fields that grant one.
 
 import type { ReactElement } from 'react';
-import { checkScopeFormat, useHasFormat } from '../ledger_format';
 import { SelectField } from '../parts/select';
 import { Trouble } from '../parts/trouble';
 import { useReading, type Reading } from '../reading';
@@ -49,11 +48,6 @@ interface Properties {
 export function GrantFields({ roles, form, change }: Properties): ReactElement {
   const workspaces = useWorkspaceOptions(form.workspace);
   const role = roleNamed(roles, form.role);
-  // Granting keys:check would move an older ledger's format.
-  const hasCheckScope = useHasFormat(checkScopeFormat);
-  const offered = roles.body?.items.filter(
-    (one) => hasCheckScope || one === role || !one.scopes.includes('keys:check'),
-  );
   // Unbound, it could act for the customers of every product.
   const mustBeBound = form.role === 'portal';
   return (
@@ -64,7 +58,7 @@ export function GrantFields({ roles, form, change }: Properties): ReactElement {
         help={role && roleHelp(role)}
         any={form.scopes?.join(', ') ?? (role ? undefined : text.teamChooseRole)}
         required={!form.scopes}
-        options={offered?.map(({ name }) => [name, roleName(name)]) ?? []}
+        options={roles.body?.items.map(({ name }) => [name, roleName(name)]) ?? []}
         value={form.role}
         onChange={(next) => change({ role: next })}
       />

@@ -964,10 +964,6 @@ export const text = {
       'The server has not sealed the newest changes yet.',
       'El servidor aún no ha sellado los últimos cambios.',
     ),
-    tooLong: t(
-      'This node can’t prove such a long history until it is upgraded.',
-      'Hay que actualizar este nodo para probar un historial tan largo.',
-    ),
     file: t('The file could not be read or written.', 'No se pudo leer o escribir el archivo.'),
     noCrypto: t(
       'This browser can’t verify signatures. It needs HTTPS and Ed25519.',
@@ -2593,11 +2589,6 @@ export const text = {
   adoptState: t('Enter their limits', 'Indicar sus límites'),
   adoptDone: (n: number, all: number) =>
     t(`Converted ${number(n)} of ${number(all)}.`, `Convertidos: ${number(n)} de ${number(all)}.`),
-  formatNeeded: (format: number) =>
-    t(
-      `This needs ledger format ${format}. An older ledger moves to it permanently.`,
-      `Requiere el formato ${format}. Un registro anterior pasa a él de forma permanente.`,
-    ),
   newKeyOwnerHasAccount: t(
     'This owner has an account. Its plan, or a suspension, applies only to the keys in it.',
     'Este propietario tiene una cuenta. Su plan o suspensión solo afecta a las claves incluidas.',
@@ -2743,10 +2734,6 @@ export const text = {
   ),
   limitCap: t('Up to how many more', 'Hasta cuántas más'),
   limitCapHelp: t('After these, checks are denied.', 'Después se deniegan las consultas.'),
-  limitFormat: t(
-    'Overage needs it, and it is permanent, so upgrade your edges and verifiers first.',
-    'El exceso lo requiere y es permanente: actualice antes los nodos ligeros y los verificadores.',
-  ),
   limitPer: t('Counted for', 'Se cuenta para'),
   limitPers: {
     customer: t('All keys of the customer', 'Todas las claves del cliente'),
@@ -3324,20 +3311,6 @@ export const text = {
     ),
   eraseRevoke: t('Revoke', 'Revocar'),
   eraseKeep: t('Keep without an owner', 'Conservar sin propietario'),
-  formatLacksRequests: t(
-    'Below format 5, a ledger records no admin requests or refused sign-ins.',
-    'Antes del formato 5, el registro no guarda solicitudes de administración ni accesos fallidos.',
-  ),
-  formatOmits: (field: string, format: number) =>
-    t(
-      `The profile is used without its ${field}, which needs ledger format ${format}.`,
-      `El perfil se usa sin ${field}, que necesita el formato ${format} del registro.`,
-    ),
-  formatMoves: (format: number) =>
-    t(
-      `This moves the ledger to format ${format}, which older versions may not read.`,
-      `El registro pasará al formato ${format}, que las versiones anteriores quizá no lean.`,
-    ),
   eraseConfirm: t('Erase permanently', 'Borrar definitivamente'),
   eraseDoneTitle: t('Erasure', 'Borrado'),
   eraseRevoked: (n: number) =>
@@ -3637,13 +3610,6 @@ export const text = {
   connectOwnChecks: t(
     'A key created here can only check the keys of this workspace.',
     'Una clave creada aquí solo puede comprobar las claves de este espacio.',
-  ),
-  connectOwnOldFormat: t(
-    'A key created here can check keys, charge and refund units, and revoke leaked tokens. ' +
-      'A key that only checks needs ledger format 5: run “keyledger ledger upgrade” first.',
-    'Una clave creada aquí puede comprobar claves, cobrar y reembolsar unidades, y revocar ' +
-      'tokens filtrados. Para que solo compruebe se requiere el formato 5: ejecute antes ' +
-      '«keyledger ledger upgrade».',
   ),
   connectOwnAlsoBills: t(
     '{key} can check keys, charge and refund units, and revoke leaked tokens.',

@@ -16,9 +16,9 @@ import { useWorkspaces } from '../workspaces';
 import { HeaderFields, headerMembers, noHeaders } from './webhook_headers';
 
 const allTypes = Object.keys(text.noticeTypes) as NoticeType[];
-// The server's default. The other types need a newer ledger format.
+// The server's default.
 export const keyTypes = allTypes.filter(
-  // The others together imply `api_key.unused`, which needs a newer ledger format if it is named.
+  // The others together imply `api_key.unused`.
   (type) => type.startsWith('api_key.') && type !== 'api_key.unused',
 );
 

@@ -1,9 +1,7 @@
 // The environments of a workspace, such as live and test, their rate limits, and which are free.
 
 import type { ReactElement } from 'react';
-import { freeFormat } from '../ledger_format';
 import { numberFault } from '../parts/fields';
-import { FormatNote } from '../parts/format_note';
 import { Icon } from '../parts/icons';
 import { Table } from '../parts/table';
 import { text } from '../text';
@@ -25,7 +23,6 @@ export function Environments({ item, form, change }: Properties): ReactElement {
     });
   const blank = { name: '', tag: '', limit: '', free: false, isNew: true };
   const add = (): void => change({ environments: [...environments, blank] });
-  const hasFree = environments.some((one) => one.free);
   return (
     <section>
       <div className="head">
@@ -101,7 +98,6 @@ export function Environments({ item, form, change }: Properties): ReactElement {
         ]}
       />
       <p className="muted small beneath">{text.workspacesFreeHelp}</p>
-      {hasFree && !item.environments.some((one) => one.free) && <FormatNote needs={freeFormat} />}
     </section>
   );
 }

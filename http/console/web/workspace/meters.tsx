@@ -2,10 +2,8 @@
 
 import type { ReactElement } from 'react';
 import type { Field } from '../form';
-import { metersFormat } from '../ledger_format';
 import { TextField } from '../parts/fields';
 import { Fold } from '../parts/fold';
-import { FormatNote } from '../parts/format_note';
 import { ScopePicker } from '../screens/scope_choice';
 import { text } from '../text';
 import type { Workspace } from '../types';
@@ -60,7 +58,6 @@ export function Meters({ item, form, change }: Field<WorkspaceFields> & { item: 
       <button type="button" onClick={add}>
         {text.meterAdd}
       </button>
-      {!item.meters && meters.length > 0 && <FormatNote needs={metersFormat} />}
     </section>
   );
 }

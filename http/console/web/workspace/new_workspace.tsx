@@ -1,10 +1,7 @@
 // A new workspace. All the rest is set afterwards, on its own page.
 
 import { useState, type FormEvent, type ReactElement } from 'react';
-import { customersFormat } from '../customers/record';
-import { portalFormat, useHasFormat } from '../ledger_format';
 import { expecting, TextField, Tick } from '../parts/fields';
-import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
 import { Trouble } from '../parts/trouble';
 import { useReading, useWriting } from '../reading';
@@ -20,24 +17,21 @@ function slugOf(name: string): string {
   return plain.replace(/[^a-z0-9]+/g, '-').replace(/^-|-$/g, '').slice(0, 40);
 }
 
-interface Profiles {
-  items: Workspace[];
-  omitted?: { profile: string; field: string; format: number }[];
-}
-
 export function NewWorkspace(): ReactElement {
-  const [entered, setForm] = useState({ name: '', slug: '', prefix: '' });
-  // On an older ledger, these would move the format, so the user must ask for them.
-  const hasFormat = useHasFormat(customersFormat);
-  const form = { requireCustomer: hasFormat, limitsScopes: hasFormat, ...entered };
+  const [form, setForm] = useState({
+    name: '',
+    slug: '',
+    prefix: '',
+    requireCustomer: true,
+    limitsScopes: true,
+  });
   const { busy, problem, write } = useWriting();
-  const listed = useReading<Profiles>('profiles').body;
-  const profiles = listed?.items ?? [];
+  const profiles = useReading<{ items: Workspace[] }>('profiles').body?.items ?? [];
   const [profile, setProfile] = useState<Workspace>();
   const choose = (name: string): void => {
     const next = profiles.find((one) => one.slug === name);
     setProfile(next);
-    if (next) setForm({ ...entered, name: next.name, slug: next.slug, prefix: next.prefix });
+    if (next) setForm({ ...form, name: next.name, slug: next.slug, prefix: next.prefix });
   };
   const change = (part: Partial<typeof form>): void =>
     setForm((old) => {
@@ -46,14 +40,11 @@ export function NewWorkspace(): ReactElement {
       return follows ? { ...next, slug: slugOf(next.name) } : next;
     });
   const resourceScopes = form.limitsScopes ? profile?.resourceScopes : undefined;
-  // A profile only relabels the portal, which isn't worth a newer format.
-  const portal = useHasFormat(portalFormat) ? profile?.portal : undefined;
   const create = async (): Promise<void> => {
     const environments = ['live', 'test'].map((name) => ({ name, tag: name }));
-    // Older nodes refuse the member, so it is sent only if needed.
-    const requireCustomer = form.requireCustomer || undefined;
+    const { requireCustomer } = form;
     const names = { name: form.name.trim(), slug: form.slug, prefix: form.prefix };
-    const body = { environments, ...profile, ...names, requireCustomer, resourceScopes, portal };
+    const body = { environments, ...profile, ...names, requireCustomer, resourceScopes };
     if (!(await write('workspaces', { method: 'POST', body }))) return;
     await readWorkspaces();
     announce(text.workspacesCreated(form.name));
@@ -102,16 +93,6 @@ export function NewWorkspace(): ReactElement {
           {!resourceScopes && <p className="banner warn">{text.workspacesScopesUnlimited}</p>}
         </>
       )}
-      {!hasFormat && (form.requireCustomer || resourceScopes) && (
-        <FormatNote needs={customersFormat} />
-      )}
-      {listed?.omitted
-        ?.filter((one) => one.profile === profile?.slug)
-        .map((one) => (
-          <p key={one.field} className="banner warn">
-            {text.formatOmits(one.field, one.format)}
-          </p>
-        ))}
       <Trouble problem={problem} change again={() => void create()} />
       <button className="primary" disabled={busy}>
         {text.workspacesSubmit}

@@ -2,8 +2,6 @@
 
 import type { TokenLocation } from '../schema';
 
-export const tokenFromFormat = 6;
-
 const wordsOf = (line: string): string[] => line.split(/[\s,]+/).filter(Boolean);
 
 function placeOf(word: string): TokenLocation | null {

@@ -98,7 +98,7 @@ const metersIn = (meters: MeterFields[]): object =>
 function environmentsOf(form: WorkspaceFields, item: Workspace): object[] {
   return form.environments.map(({ name, tag, limit, free }, index) => {
     const { rateLimit: before, free: wasFree } = item.environments[index] ?? {};
-    // Older nodes refuse `free`, and newer ones keep its value if it is omitted.
+    // The server keeps the value of `free` if it is omitted.
     const rest = { name, tag, ...((free || wasFree) && { free }) };
     if (limit) return { ...rest, rateLimit: { limit: numberOrText(limit), window: '1m' } };
     return { ...rest, rateLimit: before && before.window !== '1m' ? before : null };

@@ -1,10 +1,8 @@
 // What is set for a workspace, and what changes it. Only fields that were edited are sent.
 
 import { useState, type FormEvent, type ReactElement } from 'react';
-import { customersFormat } from '../customers/record';
 import type { Field } from '../form';
 import { Segments, TextField, Tick } from '../parts/fields';
-import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
 import { Trouble } from '../parts/trouble';
 import { usePlans } from '../plans/known_plans';
@@ -14,7 +12,7 @@ import { text } from '../text';
 import type { Workspace } from '../types';
 import { Environments } from './environments';
 import { Meters } from './meters';
-import { arePlaces, tokenFromFormat } from './token_places';
+import { arePlaces } from './token_places';
 import { formOf, isJson, patchOf, type WorkspaceFields } from './workspace_fields';
 
 interface Properties {
@@ -171,7 +169,6 @@ export function WorkspaceForm({ item, mayChange, onSaved }: Properties): ReactEl
           maxLength={1200}
           optional
         />
-        {!old.tokenFrom && form.tokenFrom && <FormatNote needs={tokenFromFormat} />}
       </fieldset>
       <Trouble problem={problem} change again={() => void save()} load={onSaved} />
       {isChanged && (
@@ -199,7 +196,6 @@ export function WorkspaceForm({ item, mayChange, onSaved }: Properties): ReactEl
 function CustomerRules({ item, ...field }: Field<WorkspaceFields> & { item: Workspace }) {
   const plans = usePlans(item.slug, 0).body?.items ?? [];
   const { form, change } = field;
-  const wasOn = item.defaultPlan || item.requireCustomer;
   return (
     <section className="stack">
       <SelectField
@@ -211,9 +207,6 @@ function CustomerRules({ item, ...field }: Field<WorkspaceFields> & { item: Work
         onChange={(defaultPlan) => change({ defaultPlan })}
       />
       <Tick {...field} name="requireCustomer" label={text.workspacesRequireCustomer} />
-      {!wasOn && (form.defaultPlan || form.requireCustomer) && (
-        <FormatNote needs={customersFormat} />
-      )}
     </section>
   );
 }
