@@ -15,7 +15,6 @@ class OnAFollower(BrowserCase):
     def start(cls):
         cls.cluster = Cluster()
         cls.addClassCleanup(cls.cluster.close)
-        cls.cluster.wait_for_format(3)
         cls.leader = cls.cluster.wait_for_leader()
         cls.root = cls.leader.root()
         document = {

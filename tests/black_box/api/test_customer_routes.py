@@ -244,7 +244,6 @@ class Routes(WebhookCase):
 
 class ThroughFollowers(ClusterCase):
     def test_the_leader_gets_the_owner_and_the_conditions_unchanged(self):
-        self.cluster.wait_for_format(5)
         home = self.workspace(self.cluster.wait_for_leader())
         first, second = (node.root() for node in self.cluster.followers())
         for number, owner in enumerate(("x", "x:close", "a/b", "..")):

@@ -26,7 +26,6 @@ class Follower(ClusterCase):
         return self.cli("apply", "--file", "-", "--yes", *flags, status=status, text_in=text)
 
     def test_it_applies_until_it_is_cut_off_and_its_ledger_verifies(self):
-        self.cluster.wait_for_format(4)
         leader = self.cluster.wait_for_leader()
         first, second = self.cluster.followers()
         live = {"name": "live", "tag": "live"}

@@ -6,6 +6,7 @@ import hashlib
 import json
 import shutil
 
+from harness.old_ledger import OldLedgerCase
 from harness.prefix_proxy import PrefixProxy, PrefixRelay
 from identity.people_case import PeopleCase
 from retention.erased_data import finished
@@ -231,13 +232,13 @@ class Salts(SaltCase):
         self.check(path.parent, self.export, "--strict", status=INTEGRITY)
 
 
-class OlderFormat(SaltCase):
-    format = 5
+class OlderFormat(OldLedgerCase, SaltCase):
+    recording = "salts"
 
     def test_the_ledger_shows_that_its_server_had_salts(self):
-        self.key(self.workspace(), owner="adele")
-        folder = self.forged(self.save("inventory"), "inventory.json", "adele", "grace")
-        source = self.source()
+        source = self.recorded_export()
+        self.check(self.kept / "reports", source)
+        folder = self.forged(self.kept / "reports", "inventory.json", "adele", "grace")
         edit(folder / "index.json", strip_salts)
         self.assertIn("salts were removed", self.check(folder, source, status=INTEGRITY))
         edit(folder / "index.json", lambda index: index["files"][-2].update(saltsRefused=True))

@@ -280,7 +280,6 @@ class PagingInACluster(Verdicts, ClusterCase):
     def test_a_new_leader_continues_a_proof_with_leases(self):
         leader = self.cluster.wait_for_leader()
         self.server = self.cluster.followers()[0]
-        self.cluster.wait_for_format(2)
         quota = {"limit": 1_000_000, "window": "1d", "lease": True}
         key = self.key(leader, self.workspace(leader), quota=quota)
 

@@ -3,9 +3,10 @@
 import json
 from collections import Counter
 
-from harness.cases import MovedClockCase, made_up_token
+from harness.cases import made_up_token
 from harness.derived import DERIVING, ask_for_token, derive
 from harness.moved_clock import HOUR
+from harness.old_ledger import OldLedgerCase
 from harness.program import eventually
 from harness.terminal import TerminalCase
 from identity.sign_on_cases import SignOnCase
@@ -194,25 +195,27 @@ class Waiting(SignOnCase):
         self.assertEqual({event["actor"]["address"] for event in left}, {"127.0.8.4"})
 
 
-class Missing(MovedClockCase, TerminalCase):
-    format = 4
+class Missing(OldLedgerCase, TerminalCase):
+    recording = "audit"
 
     def report(self, query=""):
         return self.expect(self.root.get(f"/v1/reports/requests?refused=true{query}"))
 
     def test_the_report_names_periods_that_are_unrecorded_or_removed(self):
-        self.assertIn("of this period are unknown", self.report()["report"]["remark"])
-        self.expect(self.root.post("/v1/ledger:upgrade", {"format": 5}))
+        offline = self.one("audit", "report", "requests", *self.recorded_export())
+        self.assertIn("of this period are unknown", offline["report"]["remark"])
         self.problem(self.server.client(made_up_token()).get("/v1/webhooks"), 401)
         self.wait_until_recorded()
         head = self.report()["report"]
         self.assertIn(f"before {head['recordedSince']} are unknown", head["remark"])
         self.assertNotIn("remark", self.report(f"&since={head['recordedSince']}")["report"])
+        searched = self.root.get("/v1/events?type=RequestAnswered")
+        self.assertEqual(searched.header("X-Ledger-Requests-Since"), head["recordedSince"])
 
         ReviewSteps.import_keys(self, self.workspace(), 300)  # only whole bundles are removed
         self.expect(self.root.put("/v1/ledger/retention", {"details": "9d", "reads": "1d"}))
         self.server.stop()
-        archive, export = (self.server.directory / name for name in ("archive", "export"))
+        archive, export = (self.server.directory / name for name in ("archive", "whole"))
         command = ("audit", "export", "--data", self.server.data, "--format", "tiles")
         self.cli(*command, "--to", archive)
         self.clock.move(47 * HOUR)  # a longer jump would pause removals

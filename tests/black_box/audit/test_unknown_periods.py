@@ -4,6 +4,7 @@ import json
 import pathlib
 import shutil
 
+from harness.old_ledger import OldLedgerCase
 from harness.program import eventually, run_program
 
 from audit.auditor import INTEGRITY
@@ -12,8 +13,6 @@ from audit.test_export_reports import NOT_FOUND, ExportCase
 
 
 class PeriodCase(ExportCase):
-    format = 5
-
     def periods(self, name: str, *flags: object, **named: object) -> str:
         return self.report(name, *flags, **named)[0]["title"].partition(". Unknown: ")[2]
 
@@ -104,13 +103,13 @@ class AfterARestore(PeriodCase):
         self.assertGreaterEqual(verdict.partition("\nnewest event: ")[2], period["until"])
 
 
-class InAnOlderFormat(PeriodCase):
-    format = 4
+class InAnOlderFormat(OldLedgerCase, PeriodCase):
+    recording = "audit"
 
     def test_requests_are_unknown_until_the_upgrade(self) -> None:
-        (period,) = self.items("unknown")
+        (period,) = self.items("unknown", *self.recorded_export())
         self.assertEqual((period["cause"], period["until"]), ("not_recorded", None))
-        self.cli("ledger", "upgrade", "--to", 5)
         (period,) = self.items("unknown")
+        self.assertEqual(period["cause"], "not_recorded")
         self.assertIn(f"from the start until {period['until']}", self.periods("requests"))
         self.assertEqual(self.periods("access-log"), "")

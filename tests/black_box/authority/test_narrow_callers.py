@@ -4,8 +4,6 @@ from harness.cases import LedgerCase
 
 
 class NarrowCallers(LedgerCase):
-    format = 4  # the first key with keys:check moves it
-
     def test_one_workspace_cannot_take_all_webhooks(self):
         def add(client, slug):
             url = (
@@ -38,10 +36,9 @@ class NarrowCallers(LedgerCase):
         key = self.key(slug, quota={"limit": 100})
         maker = self.server.client(self.admin(["keys:verify", "keys:write"]).token)
         body = {"name": "gateway", "environment": "admin", "scopes": ["keys:check"]}
-        made = maker.post("/v1/workspaces/system/keys", body)
-        self.assertEqual((made.status, made.header("X-Ledger-Format-Moved")), (201, "5"))
+        made = self.expect(maker.post("/v1/workspaces/system/keys", body), 201)
         limited = self.admin(["keys:check"], quota={"limit": 100})
-        for token in (made.json["token"], limited.token):
+        for token in (made["token"], limited.token):
             gateway = self.server.client(token)
             self.assertEqual(self.verify(key.token, gateway)["code"], "valid")
             for action in ("charge", "refund"):

@@ -6,6 +6,7 @@ from typing import Any
 from harness.cases import rfc3339, wait_past
 from harness.light_edge import short_leases
 from harness.moved_clock import DAY, HOUR
+from harness.old_ledger import OldLedgerCase
 from harness.program import eventually
 from limits.test_overdraft_charges import ReportSteps
 from retention import aged_ledger as aged
@@ -278,20 +279,22 @@ class LateReports(OwedCase):
         )
 
 
-class OlderLedger(OwedCase):
-    format = 5
+class OldStatementsCase(OldLedgerCase, OwedCase):
+    """It is 3 February. Ada used 7 units in January and 5 today, which format 5 didn't split."""
 
+    recording = "statements"
+
+    def setUp(self) -> None:
+        self.slug, self.year = self.notes["slug"], self.notes["year"]
+
+
+class OlderLedger(OldStatementsCase):
     def test_the_split_begins_with_the_first_period_without_older_units(self) -> None:
-        self.plan("west", timeZone="America/Los_Angeles")
-        self.put("ada", plan="small", nextPlan="west")
-        self.put("idle", plan="small")
-        self.clock.move_past(self.day(2, 3))
-        self.use(5)
         names = "fromPlan", "fromCredits", "overage", "status", "plans", "lines"
-        before = self.settled()
+        before = self.notes["statements"]
         self.assertEqual(pick(before, *names), [(None,) * 6] * 3)
         self.assertEqual(before[1]["until"], rfc3339(self.day(2, 1) + 8 * HOUR))
-        self.expect(self.root.post("/v1/ledger:upgrade", {"format": 6}))
+        self.wait_until_recorded()
         self.assertEqual(self.of("ada"), before)
         self.assertEqual(self.ada()["period"]["from"], before[2]["from"])
         self.use(6)

@@ -58,7 +58,6 @@ class NewLeader(ClusterCase):
     voters, edges = 3, 0
 
     def test_an_edge_reports_after_an_adoption_a_move_and_an_election(self):
-        self.cluster.wait_for_format(4)
         leader = self.cluster.wait_for_leader()
         slug, root = self.workspace(leader), leader.root()
         home = f"/v1/workspaces/{slug}"
@@ -105,7 +104,6 @@ class EveryNode(ClusterCase):
         flags = quick_election("it waits for the election after all nodes have restarted")
         cls.cluster = ZonedCluster(Zones(directory, MovedClock(directory, QUIET_MOMENT)), flags)
         cls.addClassCleanup(cls.cluster.close)
-        cls.cluster.wait_for_format(4)
 
     def test_all_nodes_keep_a_final_statement_under_new_time_zone_data(self):
         leader, zones = self.cluster.wait_for_leader(), self.cluster.zones

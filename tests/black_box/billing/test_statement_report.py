@@ -8,6 +8,7 @@ from audit.reports import ReportCase
 from harness.cases import rfc3339
 from harness.moved_clock import DAY
 
+from billing.test_amounts_owed import OldStatementsCase
 from billing.test_meter_statements import MeterCase, named
 from billing.test_statements import DUE, pick
 
@@ -85,12 +86,10 @@ class Invoices(StatementReportCase):
         self.assertEqual(pick(rows, "id"), pick(final, "id"))
 
 
-class InFormat5(StatementReportCase):
-    format = 5
-
+class InFormat5(OldStatementsCase, StatementReportCase):
     def test_a_split_that_was_not_recorded_is_null(self) -> None:
-        self.put("ada")
-        self.do("ada", "charge", cost=7)
-        self.end_month(1)
-        expected = [("cost", 7, 0, 7, None, None, None, None)]
-        self.assertEqual(pick(self.rows(), *UNITS, "lines"), expected)
+        ada = self.ada()["id"]
+        expected = [("cost", units, 0, units, None, None, None, None) for units in (7, 0)]
+        for source in ((), self.recorded_export()):
+            rows = [row for row in self.rows(*source) if row["customer"] == ada]
+            self.assertEqual(pick(rows, *UNITS, "lines"), expected)

@@ -4,6 +4,7 @@ import urllib.parse
 
 from harness.cases import seconds_of
 from harness.moved_clock import HOUR
+from harness.old_ledger import OldLedgerCase
 from harness.program import eventually
 from limits.limit_cases import LimitCase, quota
 
@@ -92,20 +93,16 @@ class Meter(MeterCase):
         self.assertEqual(self.stripe.invoices(), expected)
 
 
-class OlderLedger(MeterCase):
-    arguments = (*MeterCase.arguments, "--format-max", "5")
+class OlderLedger(OldLedgerCase, MeterCase):
+    """In September, `early` and `late` each used 10 live and 100 test units in format 5."""
 
-    def test_an_older_ledger_gets_warnings_and_no_refund_of_free_units(self):
-        self.plan("basic", 100)
-        self.put("prepaid", plan="basic")
-        self.do("prepaid", "credit", units=500)
-        for owner in ("early", "late"):
-            self.put(owner)
-            self.use(owner, 10)
-            self.use(owner, 100, "test")
-        self.do("early", "refund", cost=100)
+    recording = "invoices"
 
-        self.begin("2025-10")
+    def workspace(self):
+        return self.notes["slug"]
+
+    def test_statements_without_a_split_are_held_and_give_no_refund_of_free_units(self):
+        self.wait_until_recorded()
         self.assertIn("no environment 'tset'", self.run_job(*START, "--free", "tset", status=1))
         self.assertIn("no plan 'basci'", self.run_job(*START, "--skip-plan", "basci", status=1))
         self.assertEqual(self.run_job(*START, "--skip-plan", "basic", status=1).count("held,"), 2)
@@ -116,8 +113,9 @@ class OlderLedger(MeterCase):
             self.use(owner, 400)
 
         self.begin("2025-11")
-        self.assertEqual(self.run_job().count("credits may have paid"), 1)
-        expected = {"prepaid": {"2025-10": 400}, "early": {"2025-10": 400}}
+        # The refund of older units leaves that customer's October without a split too.
+        self.assertIn("1 of the statements can't tell prepaid units apart", self.run_job())
+        expected = {"prepaid": {"2025-10": 100}, "early": {"2025-10": 400}}
         expected |= {"late": {"2025-09": 10, "2025-10": 390}}
         self.assertEqual(self.stripe.invoices(), expected)
 

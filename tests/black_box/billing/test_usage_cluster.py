@@ -8,7 +8,6 @@ from harness.cluster_cases import ClusterCase
 class EveryNode(ClusterCase):
     def test_followers_a_new_node_and_a_new_leader_export_the_same_rows(self):
         leader = self.cluster.wait_for_leader()
-        self.cluster.wait_for_format(4)
         slug = self.workspace(leader)
         key = self.key(leader, slug, owner="ada", quota={"limit": 100})
         self.assertEqual(self.code(leader, key.token, cost=9), "valid")

@@ -107,7 +107,6 @@ class EveryNode(ClusterCase):
         return edge.start()
 
     def test_edges_show_what_is_disclosed_and_deny_like_the_leader(self):
-        self.cluster.wait_for_format(5)
         leader = self.cluster.wait_for_leader()
         root, home = leader.root(), self.workspace(leader)
         path, agent = f"/v1/workspaces/{home}", {"kind": "agent", "id": "a1"}

@@ -6,7 +6,7 @@ import json
 import urllib.parse
 
 from apply.apply_case import ApplyCase
-from harness.cases import LedgerCase, MovedClockCase, made_up_token, rfc3339
+from harness.cases import MovedClockCase, made_up_token, rfc3339
 from harness.derived import DERIVING, MANY_SCOPES, ask_for_token, claims_of, derive, post_form
 from harness.program import Server
 from harness.terminal import ERROR
@@ -325,11 +325,3 @@ class Commands(ApplyCase):
             self.assertEqual(self.code(derive(client, key), client=client), "valid")
             copy.stop()
             self.cli("audit", "verify", "--data", copy.data, "--derived")
-
-
-class OlderFormat(LedgerCase):
-    config = "format_max = 3\n"
-
-    def test_the_setting_waits_for_the_upgrade(self):
-        answer = self.root.patch(f"/v1/workspaces/{self.workspace()}", DERIVING)
-        self.assertEqual(self.problem(answer, 409)["rule"], "upgrade_unfinished")

@@ -177,27 +177,13 @@ class Setting(ApplyCase):
 
 
 class Follower(ClusterCase):
-    voters, edges, format = 1, 1, 5
+    voters, edges = 1, 1
 
-    def test_it_waits_for_every_node_and_then_holds_there(self) -> None:
+    def test_it_holds_at_a_full_edge(self) -> None:
         leader, node = self.cluster.nodes
-        root, home = leader.root(), self.workspace(leader)
-        token, usual = self.key(leader, home).token, node.arguments
-
-        def start_reading(number: int) -> None:
-            node.arguments = [*usual, "--format-max", str(number)]
-            node.restart()
-
-            def least() -> int:
-                return min(one["format"] or 0 for one in root.get("/v1/cluster").json["nodes"])
-
-            eventually(lambda: least() == number and node.is_ready(), 20, "the node's start")
-
-        change = f"/v1/workspaces/{home}", {"tokenFrom": PLACES}
-        start_reading(5)
-        self.assertEqual(self.expect(root.patch(*change), 409)["rule"], "upgrade_unfinished")
-        start_reading(6)
-        self.assertEqual(root.patch(*change).header("X-Ledger-Format-Moved"), "6")
+        home = self.workspace(leader)
+        token = self.key(leader, home).token
+        self.expect(leader.root().patch(f"/v1/workspaces/{home}", {"tokenFrom": PLACES}))
         eventually(lambda: codes_at(node.client(), home, token) == ["valid"] * 3, 20)
 
 

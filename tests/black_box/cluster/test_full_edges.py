@@ -2,7 +2,6 @@
 
 import hashlib
 import secrets
-import time
 
 from harness.cases import seconds_of
 from harness.cluster import quick_election
@@ -150,7 +149,6 @@ class DeadEdge(EdgeCase):
 
     def test_an_erasure_waits_for_it_and_says_that_its_disk_is_not_clean(self):
         owner = "ada@edge.example"
-        self.cluster.wait_for_format(3)
         self.key(self.leader, self.slug, owner=owner)
         self.cluster.wait_until_applied()
         self.edge.stop()
@@ -191,24 +189,6 @@ class LateStart(EdgeCase):
         eventually(lambda: self.events("LedgerStarted")[2:], SECONDS)
         begins = seconds_of(self.events("UsageGap")[-1]["data"]["from"])
         self.assertAlmostEqual(begins, seconds_of(first["time"]) - 1, places=3)
-
-
-class NotYetStarted(ClusterCase):
-    format = 3
-    voters, edges = 1, 0
-
-    def test_a_change_that_needs_a_newer_format_waits_for_a_new_member(self):
-        (leader,) = self.cluster.nodes
-        root, absent = leader.root(), self.cluster.make_node()
-        self.addCleanup(absent.close)
-        member = {"id": "7", "peer": absent.peer, "api": f"http://{absent.address}", "edge": True}
-        self.expect(root.post("/v1/cluster/nodes", member), 201)
-        group = {"name": "us", "workspaces": [self.workspace(leader)]}
-        begun = time.monotonic()
-        self.assertEqual(root.post("/v1/edge-groups", group).json["rule"], "upgrade_unfinished")
-        self.assertGreater(time.monotonic() - begun, 1)  # load can only make this longer
-        self.assertLess(root.delete("/v1/cluster/nodes/7").status, 300)
-        self.expect(root.post("/v1/edge-groups", group), 201)
 
 
 class FullOfDeadEdges(ClusterCase):

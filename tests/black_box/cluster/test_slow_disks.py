@@ -129,7 +129,6 @@ class SlowDiskCase(HostedCase):
     """One voter is slow. Keys with each kind of local limit are checked, also at a light edge."""
 
     def setUp(self) -> None:
-        self.cluster.wait_for_format(5)
         leader = self.cluster.wait_for_leader()
         self.home = self.workspace(leader)
         self.keys = {name: self.key(leader, self.home, **more) for name, more in LIMITS.items()}

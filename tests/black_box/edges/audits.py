@@ -5,7 +5,6 @@ from audit.forged_log import ForgedLog
 from audit.forgery import Signer, verifier, write_export
 from harness.cases import numbers
 from harness.program import eventually, run_program
-from upgrade.released import TODAY
 
 from edges.reports import StandInCase
 
@@ -63,12 +62,11 @@ class SealCase(AuditCase):
         *earlier, seal = self.entries_through(self.seal())
         return [*earlier, seal], [*earlier, seal[:-32] + b"\x11" * 32]
 
-    def watch(self, state, entries, status=0, program=TODAY):
+    def watch(self, state, entries, status=0):
         log = ForgedLog(self, self.signer, entries)
         result = run_program(
             *("audit", "watch", "--url", log.url, "--state", state, "--once"),
             environment={"KEYLEDGER_TOKEN": "kl_admin_x"},
-            binary=program.binary,
         )
         self.assertEqual(result.returncode, status, result)
         return result.stderr

@@ -10,11 +10,9 @@ from edges.test_edge_leases import LeaseCase
 
 
 class Everywhere(ClusterCase):
-    format = 4  # one test moves it to 5
     voters, edges = 3, 1
 
     def setUp(self):
-        self.cluster.wait_for_format(4)
         self.leader = self.cluster.wait_for_leader()
         self.home = self.workspace(self.leader)
         self.expect(self.leader.root().patch(f"/v1/workspaces/{self.home}", DERIVING))
@@ -52,7 +50,7 @@ class Everywhere(ClusterCase):
         self.expect(self.leader.root().post(f"/v1/keys/{key.id}:revoke", {}))
         self.assertEqual(self.codes(token), {"revoked"})
 
-    def test_every_node_marks_checks_of_derived_tokens_from_format_5_on(self):
+    def test_every_node_marks_checks_of_derived_tokens(self):
         root = self.leader.root()
 
         def marks(key):
@@ -67,9 +65,6 @@ class Everywhere(ClusterCase):
             eventually(lambda: len(marks(key)) == 2 * len(self.checkers), 30, "all checks")
             return sum(marks(key)) / len(marks(key))
 
-        self.assertEqual(marked_share(), 0)
-        self.expect(root.post("/v1/ledger:upgrade", {"format": 5}))
-        self.add_light_edge()
         for quota in (None, {"limit": 100}, {"limit": 10**6, "overdraft": 1000}):
             self.assertEqual(marked_share(quota=quota), 0.5, quota)
 

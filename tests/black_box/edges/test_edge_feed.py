@@ -137,7 +137,7 @@ class Scope(FeedCase):
         for after in (0, 1, 10**12):
             (opening,) = frames_of(Reader(client.get(f"/v1/edge/feed?after={after}").body))
             # The last byte is the ledger's format.
-            self.assertEqual((opening.kind, opening.body[-34:]), (OPENING, bytes(33) + b"\6"))
+            self.assertEqual((opening.kind, opening.body[-34:]), (OPENING, bytes(33) + b"\7"))
         with client.open("GET", "/v1/edge/feed?after=0") as feed:
             self.assertEqual(feed.headers.get_all("X-Accel-Buffering"), ["no"])
 
@@ -228,7 +228,6 @@ class ChangedUpstream(FeedCase):
 
 class OtherVoter(ClusterCase):
     def test_an_edge_resumes_at_another_voter_without_a_snapshot(self):
-        self.cluster.wait_for_format(4)
         leader = self.cluster.wait_for_leader()
         home = self.workspace(leader)
         key = self.key(leader, home)

@@ -186,7 +186,6 @@ class NewLeader(ClusterCase):
         return edge.start()
 
     def test_it_waits_out_earlier_leases_and_grants_none_without_a_majority(self):
-        self.cluster.wait_for_format(4)
         old = self.cluster.wait_for_leader()
         slug = self.workspace(old)
         key = self.key(old, slug)

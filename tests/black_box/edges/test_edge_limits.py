@@ -319,7 +319,6 @@ class NewLeader(ClusterCase):
 
     def test_limits_hold_across_a_change_of_leader(self):
         leader = self.cluster.wait_for_leader()
-        self.cluster.wait_for_format(4)
         home = self.workspace(leader)
         group = make_group(leader, "all", [home])
         first, second = edges = [LightEdge(node, group) for node in self.cluster.followers()]

@@ -186,7 +186,6 @@ class Followers(ClusterCase):
 
     def test_their_checks_count_on_every_node(self) -> None:
         leader = self.cluster.wait_for_leader()
-        self.cluster.wait_for_format(6)
         home, root = self.workspace(leader), leader.patient_root()
         self.expect(root.patch(f"/v1/workspaces/{home}", METERS))
         limits = {

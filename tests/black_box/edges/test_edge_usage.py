@@ -284,7 +284,6 @@ class Leaders(ClusterCase):
     arguments = quick_election("it waits for the election after a leader is killed")
 
     def test_every_check_counts_once_while_leaders_are_killed(self):
-        self.cluster.wait_for_format(4)
         leader = self.cluster.wait_for_leader()
         slug = self.workspace(leader)
         key = self.key(leader, slug)

@@ -205,7 +205,6 @@ class TrafficCase(ClusterCase):
 
     def setUp(self):
         self.cluster.wait_until_applied()
-        self.cluster.wait_for_format(4)
         self.voters, self.full = self.cluster.nodes[:3], self.cluster.nodes[3]
         self.leader = self.cluster.wait_for_leader()
         self.home = self.workspace(self.leader)

@@ -4,7 +4,7 @@ import hashlib
 import json
 
 from audit.auditor import run_script
-from harness.cases import LedgerCase, MovedClockCase, numbers
+from harness.cases import MovedClockCase, numbers
 from harness.light_edge import EdgeCase, short_leases
 from harness.moved_clock import HOUR
 from harness.program import eventually, run_program
@@ -293,11 +293,3 @@ class Exports(GroupCase):
         self.assertEqual(run_program(*export, "tiles", "--to", tiles).returncode, 0)
         verified = run_script("--key", group.key, tiles)
         self.assertEqual(verified.returncode, 0, verified)
-
-
-class HeldFormat(LedgerCase):
-    arguments = ("--format-max", "3")
-
-    def test_a_group_needs_format_4(self):
-        answer = self.root.post(GROUPS, {"name": "us", "workspaces": [self.workspace()]})
-        self.assertEqual(self.problem(answer, 409)["rule"], "upgrade_unfinished")

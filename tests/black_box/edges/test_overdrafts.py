@@ -197,7 +197,6 @@ class InCluster(ClusterCase):
 
     def test_all_kinds_of_node_share_a_quota_and_serve_without_a_leader(self):
         leader = self.cluster.wait_for_leader()
-        self.cluster.wait_for_format(5)
         home = self.workspace(leader)
         self.expect(leader.patient_root().patch(f"/v1/workspaces/{home}", STALE_FOR))
         small, large = (self.key(leader, home, quota=monthly(n, 10)) for n in (100, 10000))

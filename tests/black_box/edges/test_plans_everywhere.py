@@ -11,7 +11,6 @@ class PlansEverywhere(ClusterCase):
     voters, edges = 3, 0
 
     def setUp(self):
-        self.cluster.wait_for_format(4)
         self.leader = self.cluster.wait_for_leader()
         self.home = self.workspace(self.leader)
         self.path = f"/v1/workspaces/{self.home}"

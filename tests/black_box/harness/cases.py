@@ -127,6 +127,10 @@ class LedgerCase(unittest.TestCase):
         """Before its ledger is made."""
 
     @classmethod
+    def make_ledger(cls):
+        cls.server.init(cls.server.environment)
+
+    @classmethod
     def setUpClass(cls):
         arguments = [*cls.arguments, *cls.election]
         if cls.profile:
@@ -136,7 +140,7 @@ class LedgerCase(unittest.TestCase):
         cls.addClassCleanup(cls.server.close)
         cls.server.format = cls.format
         cls.prepare_server()
-        cls.server.init(cls.server.environment)
+        cls.make_ledger()
         cls.server.start()
         cls.connect()
 

@@ -57,7 +57,6 @@ class NewLeader(ClusterCase):
     def test_it_knows_the_kept_blocks(self) -> None:
         cluster, provider = self.cluster, FakeProvider()
         self.addCleanup(provider.close)
-        cluster.wait_for_format(4)
         old = cluster.wait_for_leader()
         block_and_erase(provider, old.root(), old.client())
         old.stop()

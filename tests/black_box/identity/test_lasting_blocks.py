@@ -23,7 +23,6 @@ class BlockCase(PeopleCase):
     def erase(self, client: Client | None = None, **body: object) -> dict:
         answer = (client or self.root).post("/v1/erasures", body or {"owner": self.email})
         self.assertIn(answer.status, (200, 202), answer)
-        self.assertIsNone(answer.header("X-Ledger-Format-Moved"))
         return answer.json
 
     def assert_only_root_readmits(self) -> None:
@@ -157,8 +156,6 @@ class Invitations(MovedClockCase, BlockCase):
 
 
 class Erasures(BlockCase):
-    arguments = (*BlockCase.arguments, "--format-max", "4")
-
     def test_an_offboarded_administrator_stays_out(self) -> None:
         _, person = self.sign_in()
         self.act(person, "offboard", {"customerKeys": "keep"})

@@ -463,10 +463,8 @@ class ExpiredInvitations(MovedClockCase, LeaverCase):
 
 
 class RootKey(LeaverCase):
-    format = 2  # offboarding must not move it
-
     def setUp(self):
-        """Without an identity document, the ledger stays in its first format."""
+        """It has no identity document, so only keys are administrators."""
 
     def test_the_last_one_needs_force_and_a_leaked_one_is_offboarded(self):
         root = self.expect(self.root.get("/v1/me"))["id"]
@@ -495,6 +493,5 @@ class RootKey(LeaverCase):
         body = {"since": stolen["createdAt"], "customerKeys": "revoke"}
         answer = heir.post(f"/v1/keys/{root}:offboard", body)
         self.assertEqual([one["id"] for one in self.expect(answer)["items"]], [stolen["id"]])
-        self.assertIsNone(answer.header("X-Ledger-Format-Moved"))
         self.problem(self.root.get("/v1/me"), 401)
         self.assertEqual(self.expect(heir.get(f"/v1/keys/{ours}"))["status"], "active")

@@ -1,10 +1,8 @@
 """Who gets a session from verified claims, what it may grant, and what ends it."""
 
-from harness.cases import LedgerCase
 from harness.cluster_cases import ClusterCase
 from harness.identity_provider import CLIENT_ID, SERVE_FLAGS, FakeProvider
 from harness.program import eventually, in_threads
-from harness.receiver import ALLOW_LOOPBACK, Receiver
 
 from identity.people_case import ADMIN_KEYS, LATE, NEW_ADMIN, PeopleCase
 
@@ -265,20 +263,6 @@ class People(PeopleCase):
         self.assertEqual({person["origin"] for person in listed}, {"person"})
 
 
-class BeforeTheUpgrade(LedgerCase):
-    arguments = ("--format-max", "3", *ALLOW_LOOPBACK)
-
-    def test_identities_wait_for_format_4(self):
-        receiver = self.enterContext(Receiver())
-        webhook = {"url": receiver.url, "types": ["identity.break_glass_used"]}
-        for answer in (
-            self.root.put("/v1/identity", {"url": "http://127.0.0.1:8470"}),
-            self.root.post("/v1/people", {"email": "ada@example.com", "role": "auditor"}),
-            self.root.post("/v1/webhooks", webhook),
-        ):
-            self.assertEqual(self.problem(answer, 409)["rule"], "upgrade_unfinished")
-
-
 class InACluster(ClusterCase):
     voters, edges = 1, 1
     arguments = SERVE_FLAGS
@@ -287,7 +271,6 @@ class InACluster(ClusterCase):
         provider = FakeProvider()
         self.addCleanup(provider.close)
         root, edge = self.cluster.wait_for_leader().root(), self.cluster.nodes[-1]
-        self.cluster.wait_for_format(4)
         self.expect(root.put("/v1/identity", provider.document("http://127.0.0.1:8470")))
         for login, end in {
             "ada": lambda person: root.post(f"/v1/keys/{person}:suspend", {}),

@@ -19,7 +19,6 @@ class NewLeader(ClusterCase):
     def test_it_knows_people_invitations_blocks_and_sessions(self):
         cluster, provider = self.cluster, FakeProvider()
         self.addCleanup(provider.close)
-        cluster.wait_for_format(4)
         old = cluster.wait_for_leader()
 
         def sign_in(node, login):

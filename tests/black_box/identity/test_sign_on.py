@@ -282,7 +282,6 @@ class InCluster(ClusterCase):
     def test_any_node_takes_a_sign_in_even_across_a_change_of_leader(self):
         cluster, provider = self.cluster, FakeProvider()
         self.addCleanup(provider.close)
-        cluster.wait_for_format(4)
         leader = cluster.wait_for_leader()
         document = provider.document(f"http://127.0.0.1:{leader.port}")
         self.expect(leader.root().put("/v1/identity", document))

@@ -312,19 +312,10 @@ class Stored(OldHashSteps, AuditCase, BackupCase):
             self.assertTrue(self.verify(key.token, restored)["valid"])
 
 
-class HeldFormat(OldHashSteps, LedgerCase):
-    arguments = ("--format-max", "3")
-
-    def test_an_old_hash_needs_format_4(self):
-        answer = self.bring(item(hash=sha512("x")), workspace=self.workspace())
-        self.assertEqual(self.problem(answer, 409)["rule"], "upgrade_unfinished")
-
-
 class OtherNodes(OldHashSteps, ClusterCase):
     voters, edges = 2, 1
 
     def test_a_first_use_works_on_any_node_and_without_a_leader(self):
-        self.cluster.wait_for_format(4)
         leader, edge = self.cluster.wait_for_leader(), self.cluster.nodes[-1]
         self.root, self.home = leader.root(), self.workspace(leader)
         self.expect(self.root.patch(f"/v1/workspaces/{self.home}", {"onStale": "serve"}))

@@ -235,18 +235,3 @@ class Erasure(CustomerCase):
         self.assertEqual(self.are_erased(own, empty, unowned, at_work), [True] * 4)
         self.assertEqual(self.are_erased(colleague, employer, sold, buyers), [False] * 4)
         self.assertNotIn("ann-1", json.dumps(self.history(sold.id)))
-
-
-class HeldBack(CustomerCase):
-    config = "format_max = 3\n"
-
-    def test_owners_and_suspensions_wait_for_the_upgrade(self):
-        account, body = self.account(), {"name": "a", "environment": "live", "owner": "ada"}
-        for answer in (
-            self.root.post(f"/v1/workspaces/{self.home}/accounts", body),
-            self.try_patch(account, owner="ada"),
-            self.root.post(f"/v1/keys/{account.id}:suspend", {}),
-        ):
-            self.conflict(answer, "upgrade_unfinished")
-        self.patch(account, name="b")
-        self.act(self.member(account, owner="ada").id, "suspend")

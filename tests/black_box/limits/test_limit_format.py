@@ -1,104 +1,92 @@
-"""The newer kinds of limit need ledger format 3, which a ledger enters only when one is used."""
+"""A quota's overage needs ledger format 7, to which a ledger of format 6 moves only then."""
 
-import shutil
+import time
 
+from harness.client import Answer, Client
+from harness.cluster_cases import ClusterCase
 from harness.program import eventually
 
-from limits.limit_cases import LimitCase, quota, rate
+from limits.limit_cases import LimitCase, quota
 
-ORIGINS = ["https://shop.example.com"]
+MOVED = "X-Ledger-Format-Moved"
+PLAIN, WITH_OVERAGE = quota(5, "month"), quota(5, "month", overage=2)
+
+
+def add_plan(root: Client, home: str, slug: str, terms: object = WITH_OVERAGE) -> Answer:
+    return root.post(f"/v1/workspaces/{home}/plans", {"slug": slug, "quota": terms})
 
 
 class FormatCase(LimitCase):
-    def ledger_format(self):
+    format = 6
+
+    def ledger_format(self) -> int:
+        self.restart()  # the status may lag behind the ledger
         return self.expect(self.root.get("/v1/cluster"))["format"]
 
-    def first_uses(self):
-        """For each feature, a request that needs the format."""
-        key, workspace = self.limited(10), f"/v1/workspaces/{self.home}"
-        account = {"name": "Acme", "environment": "live"}
-        return {
-            "calendar": lambda: self.try_key(quota=quota(5, "day")),
-            "calendar by patch": lambda: self.try_patch(key, quota={"window": "month"}),
-            "calendar by import": lambda: self.try_import(quota=quota(5, "week")),
-            "account": lambda: self.root.post(f"{workspace}/accounts", account),
-            "charge": lambda: self.root.post(f"/v1/keys/{key.id}:charge", {"cost": 1}),
-            "credit": lambda: self.root.post(f"/v1/keys/{key.id}:credit", {"units": 1}),
-            "origins": lambda: self.try_key(allowedOrigins=ORIGINS),
-            "origins by patch": lambda: self.try_patch(key, allowedOrigins=ORIGINS),
-            "lifetime": lambda: self.root.patch(workspace, {"maxKeyLifetime": "90d"}),
-        }
-
-    def use_older_features(self):
-        self.workspace(maxKeyLifetime=None)
-        key = self.limited(10, "30d", rateLimit=rate(5), account=None, allowedOrigins=[])
-        self.patch(key, quota={"window": "7d"}, account=None, allowedOrigins=None)
-        verdict = self.verify(key.token, answer=True, origin=ORIGINS[0], durable=True)
-        self.assertEqual(verdict["answer"]["status"], 200)
-        self.expect(self.root.get(f"/v1/workspaces/{self.home}/accounts"))
+    def put_customer(self, terms: object) -> Answer:
+        return self.root.put(f"/v1/workspaces/{self.home}/customers/ada", {"quota": terms})
 
 
 class HeldBack(FormatCase):
-    config = "format_max = 2\n"
+    config = "format_max = 6\n"
 
-    def test_each_feature_is_refused_and_the_rest_works(self):
-        for name, request in self.first_uses().items():
-            with self.subTest(name):
-                self.conflict(request(), "upgrade_unfinished")
-        self.use_older_features()
-        self.assertEqual(self.ledger_format(), 2)
-
-
-class HeldAtFormat3(FormatCase):
-    config = "format_max = 3\n"
-
-    def test_anchors_years_and_refunds_wait_for_format_4(self):
-        key = self.key(self.home, quota=quota(5, "month", anchor=1))
-        for answer in (
-            self.try_key(quota=quota(5, "year")),
-            self.try_import(quota=quota(5, "week", anchor="sunday")),
-            self.try_patch(key, quota={"anchor": 17}),
-            self.try_patch(key, billingAnchor="2024-03-17"),
-            self.try_import(billingAnchor="2024-03-17"),
-            self.root.post(f"/v1/keys/{key.id}:refund", {"cost": 1}),
-        ):
-            self.conflict(answer, "upgrade_unfinished")
+    def test_overage_is_refused_and_the_rest_works(self) -> None:
+        self.conflict(add_plan(self.root, self.home, "pro"), "upgrade_unfinished")
+        self.conflict(self.put_customer(WITH_OVERAGE), "upgrade_unfinished")
+        self.expect(add_plan(self.root, self.home, "pro", PLAIN), 201)
+        self.expect(self.put_customer(PLAIN), 201)
+        self.assertEqual(self.ledger_format(), 6)
 
 
 class FirstUse(FormatCase):
-    format = 2
+    def test_only_a_request_that_succeeds_moves_the_ledger(self) -> None:
+        self.expect(add_plan(self.root, self.home, "pro", PLAIN), 201)
+        self.problem(add_plan(self.root, self.home, "pro"), 409)
+        self.problem(self.put_customer(WITH_OVERAGE | {"timeZone": "Mars/Olympus"}), 400)
+        self.assertEqual(self.ledger_format(), 6)
+        answer = self.put_customer(WITH_OVERAGE)
+        self.assertEqual((answer.status, answer.header(MOVED)), (201, "7"))
+        self.rebuild()
+        self.assertEqual(self.ledger_format(), 7)
 
-    def new_ledger(self):
-        self.server.stop()
-        shutil.rmtree(self.server.data)
-        self.server.init()
-        self.server.start()
-        self.connect()
-        self.home = self.workspace()
 
-    def test_older_features_and_refused_requests_keep_the_format(self):
-        self.new_ledger()
-        self.use_older_features()
-        self.problem(self.try_key(quota=quota(5, "day", "Mars/Olympus")), 400)
-        self.restart()  # the status may lag behind the ledger
-        self.assertEqual(self.ledger_format(), 2)
+class HeldByAFollower(ClusterCase):
+    voters, edges, format = 1, 1, 6
 
-    def test_an_accounts_owner_and_suspension_enter_format_4(self):
-        for use in (
-            lambda _: self.account(owner="ada"),
-            lambda account: self.patch(account, owner="ada"),
-            lambda account: self.act(account.id, "suspend"),
-        ):
-            self.new_ledger()
-            use(self.account())
-            self.rebuild()
-            self.assertEqual(self.ledger_format(), 4)
+    def test_overage_waits_for_every_node(self) -> None:
+        leader, node = self.cluster.nodes
+        root, home, usual = leader.root(), self.workspace(leader), node.arguments
 
-    def test_each_feature_enters_the_format(self):
-        for name in ("calendar", "account", "charge", "credit", "origins by patch", "lifetime"):
-            with self.subTest(name):
-                self.new_ledger()
-                request = self.first_uses()[name]
-                self.assertEqual(self.ledger_format(), 2)
-                self.assertIn(request().status, (200, 201))
-                eventually(lambda: self.ledger_format() == 3, what="format 3")
+        def start_reading(number: int) -> None:
+            node.arguments = [*usual, "--format-max", str(number)]
+            node.restart()
+
+            def least() -> int:
+                return min(one["format"] or 0 for one in root.get("/v1/cluster").json["nodes"])
+
+            eventually(lambda: least() == number and node.is_ready(), 20, "the node's start")
+
+        start_reading(6)
+        refusal = self.expect(add_plan(root, home, "pro"), 409)
+        self.assertEqual(refusal["rule"], "upgrade_unfinished")
+        start_reading(7)
+        self.assertEqual(add_plan(root, home, "pro").header(MOVED), "7")
+        self.cluster.wait_until_applied()
+        plan = self.expect(node.root().get(f"/v1/workspaces/{home}/plans/pro"))
+        self.assertEqual(plan["quota"]["overage"], 2)
+
+
+class HeldByANewMember(ClusterCase):
+    voters, format = 1, 6
+
+    def test_overage_waits_for_a_member_that_has_not_started(self) -> None:
+        (leader,) = self.cluster.nodes
+        root, home, absent = leader.root(), self.workspace(leader), self.cluster.make_node()
+        self.addCleanup(absent.close)
+        member = {"id": "7", "peer": absent.peer, "api": f"http://{absent.address}", "edge": True}
+        self.expect(root.post("/v1/cluster/nodes", member), 201)
+        begun = time.monotonic()
+        self.assertEqual(add_plan(root, home, "pro").json["rule"], "upgrade_unfinished")
+        self.assertGreater(time.monotonic() - begun, 1)  # load can only make this longer
+        self.assertLess(root.delete("/v1/cluster/nodes/7").status, 300)
+        self.expect(add_plan(root, home, "pro"), 201)

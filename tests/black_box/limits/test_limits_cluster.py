@@ -110,7 +110,6 @@ class LoadCase(ClusterCase):
         cls.zones = Zones(directory, cls.clock)
         cls.cluster = ZonedCluster(cls.zones, cls.arguments)
         cls.addClassCleanup(cls.cluster.close)
-        cls.cluster.wait_for_format(3)
 
     def setUp(self):
         self.nodes = self.cluster.nodes

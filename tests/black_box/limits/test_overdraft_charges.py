@@ -172,17 +172,6 @@ class Charges(ReportingCase):
         self.assertEqual([self.code(key.token) for _ in range(2)], ["valid", "rate_limited"])
 
 
-class OlderFormat(ReportingCase):
-    format = 4
-
-    def test_the_checks_count_as_usage_and_raise_no_format(self):
-        account, key = self.customer(quota(10))
-        self.report(self.row(key, 14))
-        self.assertEqual((self.remaining(account), self.units(key)), (10, (14, 0)))
-        self.assertNotIn("overdrawn", self.events(key, "KeysUsed")[0]["data"]["rows"][0])
-        self.assertEqual(self.expect(self.root.get("/v1/cluster"))["format"], 4)
-
-
 class Notices(ReportSteps, WebhookCase, LimitCase):
     def test_a_quota_is_announced_at_80_and_100_percent(self):
         self.start_reporter()

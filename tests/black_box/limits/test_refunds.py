@@ -3,10 +3,12 @@
 import itertools
 
 from harness.cases import seconds_of
+from harness.old_ledger import OldLedgerCase
 from harness.program import eventually, in_threads
 from retention.pruned_case import PrunedCase
+from storage.backups import BackupCase
 
-from limits.limit_cases import LimitCase, once, quota
+from limits.limit_cases import LimitCase, LimitSteps, once, quota
 from limits.test_limit_history import StoryCase
 
 
@@ -218,12 +220,22 @@ class AfterRemoval(PrunedCase, RefundStory):
         self.assertIn("\nkeyledger_summary_mismatch 0\n", self.root.get("/metrics").body.decode())
 
 
-class FirstRefund(PrunedCase, StoryCase):
-    format = 3
+class FirstRefund(OldLedgerCase, LimitSteps, BackupCase):
+    recording = "credits"
+
+    def documents(self):
+        return [self.document(key["id"]) for key in self.notes["keys"]]
+
+    def refunded(self, name):
+        return self.act(self.notes[name], "refund", {"cost": 99})["refunded"]
 
     def test_credits_that_were_spent_before_format_4_are_refunded(self):
-        self.assertEqual(self.expect(self.root.get("/v1/cluster"))["format"], 3)
-        self.assertEqual(self.refund(self.prepaid, 99)["refunded"], 3)
-        eventually(lambda: self.expect(self.root.get("/v1/cluster"))["format"] == 4)
-        self.assert_same_after_replay()
-        self.assertEqual(self.refund(self.indebted, 99)["refunded"], 14)
+        self.assertEqual(self.documents(), self.notes["keys"])
+        self.assertEqual(self.refunded("prepaid"), 3)
+        before = self.documents()
+        self.server.stop()
+        self.verified(self.server.data, "--derived")
+        self.server.start()
+        self.rebuild()
+        self.assertEqual(self.documents(), before)
+        self.assertEqual(self.refunded("indebted"), 14)

@@ -97,13 +97,6 @@ class Recounts:
 
 
 class KeysAndAccounts(Recounts, TermsCase):
-    """None of this may need a newer format."""
-
-    @classmethod
-    def prepare_server(cls):
-        super().prepare_server()
-        cls.server.arguments += ["--format-max", "4"]
-
     def payers(self, **fields):
         account = self.account(**fields)
         member = self.key(self.home, account=account.id)

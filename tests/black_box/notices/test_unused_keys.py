@@ -178,7 +178,6 @@ class UnusedKeysInACluster(unittest.TestCase):
     def test_a_member_that_is_away_holds_suspensions(self) -> None:
         cluster = MovedCluster(self.enterContext(tempfile.TemporaryDirectory()))
         self.addCleanup(cluster.close)
-        cluster.wait_for_format(4)
         leader, member = cluster.nodes
         root = leader.root()
         body = {"slug": "idle", "name": "Idle", "prefix": "id", "suspendUnusedAfter": "1d"}

@@ -4,7 +4,7 @@ import datetime
 import threading
 
 from harness.program import eventually
-from harness.receiver import ALLOW_LOOPBACK, Receiver
+from harness.receiver import Receiver
 from harness.terminal import ERROR, TerminalCase
 
 from notices.webhook_case import WebhookCase
@@ -159,21 +159,3 @@ class Delivery(WebhookCase, TerminalCase):
             attempt = self.ping(webhook)
             expected = (status, None if status else "invalid_response")
             self.assertEqual((attempt["status"], attempt["error"]), expected, text[:80])
-
-
-class BeforeTheUpgrade(WebhookCase):
-    arguments = (*ALLOW_LOOPBACK, "--format-max", "3")
-
-    def test_410_is_recorded_but_headers_and_rotations_wait(self):
-        webhook = self.webhook()
-        path = f"/v1/webhooks/{webhook['id']}"
-        self.problem(self.root.post(f"{path}:rotate"), 409)
-        self.problem(self.root.patch(path, {"headers": {"A": "b"}}), 409)
-        self.receiver.answer = lambda _: 410
-        self.key(self.home)
-        self.shown_when(webhook, lambda shown: shown["state"] == "gone", "the state")
-        self.restart()
-        self.assertEqual(self.shown(webhook)["state"], "gone")
-        with Receiver() as other:
-            self.assertEqual(self.change(webhook, url=other.url)["revision"], 2)
-            other.wait_for(1)

@@ -24,7 +24,6 @@ class Failover(unittest.TestCase):
         flags = quick_election("it waits for the election after a leader is killed")
         self.cluster = Cluster(3, 0, [*ALLOW_LOOPBACK, *flags])
         self.addCleanup(self.cluster.close)
-        self.cluster.wait_for_format(4)
 
     def root(self):
         return self.cluster.wait_for_leader().patient_root()

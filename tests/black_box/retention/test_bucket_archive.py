@@ -70,16 +70,13 @@ class BucketCase(AuditCase, TerminalCase):
 
 
 class Uploading(BucketCase):
-    format = 2  # the first confirmation moves it
-
     def test_a_second_export_uploads_only_new_tiles_and_the_checkpoint_last(self) -> None:
         self.bucket.page_size = 2
         self.check(NOT_FOUND)
         self.upload()
         old = {name for name in self.bucket.objects() if name.startswith("tile/")}
         self.grow(300)
-        (notice,) = self.upload("--confirm").splitlines()
-        self.assertIn("this has moved the ledger to format 3", notice)
+        self.assertEqual(self.upload("--confirm"), "")
         self.assertFalse(old & {*self.named("PUT"), *self.named("GET")})
         self.assertEqual(self.named("PUT")[-1], "checkpoint")
         self.assertGreater(len(self.named("LIST")), 6)

@@ -219,7 +219,6 @@ class ThreeNodes(ClusterCase):
         snapshots = ["--snapshot-every-events", "10"]
         cls.cluster = Cluster(3, 1, ["--usage-detail", "each", *snapshots])
         cls.addClassCleanup(cls.cluster.close)
-        cls.cluster.wait_for_format(3)
 
     def erase(self, owner, **fields):
         answer = self.cluster.wait_for_leader().root().post(PATH, {"owner": owner, **fields})

@@ -200,26 +200,11 @@ class OtherRecords(BackupCase, TerminalCase):
         self.assertEqual(files_of_server_with(restored, ["old-secret", "Eve Moss"]), [])
 
 
-class DuringAnUpgrade(TerminalCase):
-    arguments = ("--format-max", "3")
-
-    def test_an_owner_is_erased_and_the_mentions_wait_for_format_4(self):
-        home, mail = self.workspace(), "fay@old.example"
-        own, other = self.key(home, owner=mail), self.key(home, name=f"for {mail}")
-        self.assertEqual(self.root.post(PATH, {"mentions": [mail]}).status, 409)
-        said = self.cli("erase", "--owner", mail, "--revoke", "-o", "table", status=CONFLICT).stdout
-        self.assertIn(f"{other.id} name (needs format 4)", said)
-        self.assertIsNone(self.document(own.id)["owner"])
-        self.assertEqual(self.verify(own.token)["code"], "revoked")
-        self.assertFalse(self.expect(self.root.post(PATH, {"owner": mail}))["finished"])
-
-
 class EveryNode(ClusterCase):
     edges = 1
     arguments = ALLOW_LOOPBACK
 
     def test_the_person_and_their_portal_session_are_gone_from_every_node(self):
-        self.cluster.wait_for_format(4)
         leader = self.cluster.wait_for_leader()
         self.home = self.workspace(leader)
         traces = Traces(leader, leader.root(), self.home, self.enterContext(Receiver()).url)

@@ -32,7 +32,6 @@ class RemovedInACluster(unittest.TestCase):
         aged.move_to_noon(self.host)
         self.cluster = ClusterOnOneHost(self.host)
         self.addCleanup(self.cluster.close)
-        self.cluster.wait_for_format(3)
 
     def root(self):
         return self.cluster.wait_for_leader().patient_root()

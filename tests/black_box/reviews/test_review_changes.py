@@ -5,12 +5,18 @@ import json
 from audit.auditor import INTEGRITY, run_script, verify_export
 from audit.forgery import Signer, write_export
 from harness.identity_provider import SERVE_FLAGS
+from harness.old_ledger import OldLedgerCase
 from harness.program import run_program
 from harness.terminal import TerminalCase
 
 from reviews.review_steps import ROLES, ReviewSteps
 
 RAISED = [*ROLES[:2], {"claims": {"groups": "keepers"}, "scopes": ["*"]}]
+
+
+def without_receipts(report):
+    """Its items. The hashes in their receipts depend on the size of the ledger."""
+    return [item | {"receipts": None} for item in json.loads(report)["items"]]
 
 
 class ChangeSteps(ReviewSteps):
@@ -60,9 +66,7 @@ class ChangeSteps(ReviewSteps):
             self.assertIn(words, result.stderr)
 
 
-class InFormat4(ChangeSteps, TerminalCase):
-    format = 4
-
+class Keeping(ChangeSteps, TerminalCase):
     def test_each_widening_reopens_a_kept_key(self):
         home = self.workspace()
         plans, rate = f"/v1/workspaces/{home}/plans", {"limit": 5, "window": "1m"}
@@ -91,7 +95,7 @@ class InFormat4(ChangeSteps, TerminalCase):
         self.assertEqual(json.loads(report)["items"][0]["scopes"], ["*"])
         self.verifies(report, "1 kept")
 
-    def test_a_workspace_reopens_a_key_and_the_events_stay_in_format_4(self):
+    def test_a_workspace_reopens_a_key(self):
         home = self.workspace()
         key, review = self.key(home).id, self.open(home)
         widening = {"emptyScopes": "all", "force": True}
@@ -99,7 +103,8 @@ class InFormat4(ChangeSteps, TerminalCase):
         self.assertEqual(self.items(review)[key]["effective"][0]["scopes"], ["*"])
         self.expect(self.keep(review, key))
         self.expect(self.close(review))
-        self.assertNotIn("effective", json.loads(self.report(review))["items"][0])
+        (item,) = json.loads(self.report(review))["items"]
+        self.assertEqual(item["effective"][0]["scopes"], ["*"])
 
     def test_nobody_keeps_a_credential_that_comes_from_them(self):
         body = {"name": "own", "environment": "admin", "scopes": ["*"]}
@@ -124,22 +129,19 @@ class InFormat4(ChangeSteps, TerminalCase):
         self.refused(self.keep(review, workload, bob), 403, "own_request")
         self.expect(self.keep(review, workload))
 
-    def test_a_role_that_a_new_rule_may_raise_is_not_certified(self):
+    def test_a_role_that_a_new_rule_may_raise_is_certified_as_raised(self):
         lee, _ = self.person("lee", "keepers")
         self.set_roles([{"claims": {"groups": "owners"}, "scopes": ["*"]}, *ROLES])
         review = self.open("system")
-        self.refused(self.keep(review, lee), 409, "role_outdated")
-        self.session("lee", "keepers")
         self.expect(self.keep(review, lee))
+        self.assertIn(["*"], [one["scopes"] for one in self.items(review)[lee]["effective"]])
 
-    def test_a_raised_rule_reopens_its_people_until_their_role_is_recorded(self):
+    def test_a_raised_rule_reopens_its_people(self):
         (kim, _), (ren, _) = self.person("kim", "keepers"), self.person("ren", "reviewers")
         review = self.open("system")
         self.expect(self.decide(review, {kim: "keep", ren: "keep"}))
         self.set_roles(RAISED)
         self.assertEqual(list(self.items(review, "decision=keep")), [ren])
-        self.refused(self.keep(review, kim), 409, "role_outdated")
-        self.session("kim", "keepers")
         self.expect(self.keep(review, kim))
 
     def test_both_verifiers_find_a_key_that_was_left_out(self):
@@ -149,25 +151,7 @@ class InFormat4(ChangeSteps, TerminalCase):
         self.forgery_fails(self.exported(), seq, b"a:read", b"b:read", "does not list the keys")
 
 
-class InTheDefaultFormat(ChangeSteps, TerminalCase):
-    def test_unseen_rules_prevent_no_signature_which_then_leaves_them_out(self):
-        self.person("kim", "keepers")
-        plain, outdated = self.open("system"), self.open("system")
-        seen = self.review(outdated)["rulesAsOf"]
-        self.set_roles(RAISED, author=self.ada)  # She signs, but not for this rule.
-        _, ren = self.person("ren", "reviewers")
-        for review, flags in ((plain, ()), (outdated, ("--rules-as-of", seen))):
-            self.expect(self.decide(review, dict.fromkeys(self.items(review), "keep"), ren))
-            signed = self.cli("reviews", "sign", review, "--yes", *flags, token=self.ada_token)
-            self.assertIn("cover the sign-on rules", signed.stderr)
-            self.assertNotIn("rules", self.review(review))
-            self.verifies(self.report(review), "kept")
-        self.exported()
-
-
-class InFormat5(ChangeSteps, TerminalCase):
-    format = 5
-
+class Reports(ChangeSteps, TerminalCase):
     def test_the_report_proves_what_an_agent_key_can_do(self):
         home = self.workspace()
         path = f"/v1/workspaces/{home}"
@@ -220,10 +204,6 @@ class InFormat5(ChangeSteps, TerminalCase):
         old, new = (seq.to_bytes(8, "little") for seq in (shown["rulesAsOf"], seen + 1))
         self.forgery_fails(self.exported(), closed, old, new, "rules that were in force")
 
-
-class InFormat6(ChangeSteps, TerminalCase):
-    format = 6
-
     def test_a_plans_scopes_and_named_limits_are_part_of_what_is_kept(self) -> None:
         home = self.workspace()
         path = f"/v1/workspaces/{home}"
@@ -240,3 +220,25 @@ class InFormat6(ChangeSteps, TerminalCase):
         self.expect(self.root.patch(f"{path}/plans/p", {"namedLimits": {"daily": {"limit": 4}}}))
         self.expect(self.close(review))
         self.verifies(self.report(review), "1 kept")
+
+
+class FromFormat4(ChangeSteps, OldLedgerCase):
+    """That format states neither what a kept key could do, nor the sign-on rules."""
+
+    recording = "audit"
+
+    def test_signed_reviews_verify_and_are_reported_as_before(self) -> None:
+        for review, stored in self.notes["reports"].items():
+            served = self.report(review)
+            for text in (stored, served):
+                self.verifies(text, "kept")
+                self.assertNotIn("rules", json.loads(text)["report"]["review"])
+            self.assertEqual(without_receipts(served), without_receipts(stored))
+
+    def test_an_open_review_is_signed_with_its_earlier_decisions(self) -> None:
+        review = self.notes["open"]
+        self.expect(self.close(review))
+        report = self.report(review)
+        self.verifies(report, "1 kept")
+        self.assertNotIn("effective", json.loads(report)["items"][0])
+        self.exported()

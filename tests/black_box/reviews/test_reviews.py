@@ -241,7 +241,6 @@ class InACluster(ReviewSteps, ClusterCase):
 
     def test_a_review_goes_on_through_a_full_edge_and_a_new_leader(self):
         leader = self.cluster.wait_for_leader()
-        self.cluster.wait_for_format(4)
         self.server = self.cluster.nodes[-1]
         self.root = self.server.patient_root()
         self.sign_on()

@@ -1,9 +1,8 @@
-"""Access reviews beside light edges, after a restore or an erasure, and before an upgrade."""
+"""Access reviews beside light edges, and after a restore or an erasure."""
 
 import json
 
 from edges.test_edge_leases import LeaseCase, outcome, wait_for
-from harness.cases import LedgerCase
 from harness.cluster import STEADY_ELECTION
 from harness.identity_provider import SERVE_FLAGS
 from harness.program import Server, eventually, run_program
@@ -85,11 +84,3 @@ class AfterLosses(ReviewSteps, TerminalCase):
         self.verifies(self.report(review), "3 kept, 1 revoked")
         self.restart()
         self.cli("audit", "verify", "--data", self.server.data, "--derived")
-
-
-class OlderFormat(ReviewSteps, LedgerCase):
-    config = "format_max = 3\n"
-
-    def test_a_review_waits_for_the_upgrade(self):
-        self.refused(self.try_open(self.workspace()), 409, "upgrade_unfinished")
-        self.assertEqual(self.pages("/v1/reviews?limit=1"), [])

@@ -11,7 +11,6 @@ FRIENDS = {"claims": {"groups": "friends"}, "scopes": ["*"]}
 
 class RuleAuthors(ReviewSteps, TerminalCase):
     arguments = SERVE_FLAGS
-    format = 5
 
     def setUp(self) -> None:
         self.expect(self.root.put("/v1/identity", {}))

@@ -115,4 +115,3 @@ def lose_cluster(world: World, features: list[Feature]) -> None:
     world.add()
     world.add()
     world.settle()
-    world.wait_for_format(4)

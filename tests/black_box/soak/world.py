@@ -81,7 +81,6 @@ class World(Cluster):
         # The nodes that clients know, with their IDs.
         self.members: dict[Node, str] = {}
         self.settle()
-        self.wait_for_format(4)
         self.create_workspace("soak")
         self.provider = self.cleanup.enter_context(contextlib.closing(FakeProvider()))
         self.provider.now = self.clock.now

@@ -55,7 +55,6 @@ class Fleet(Cluster):
         super().__init__(3, 1, flags)
         self.voters, self.full_edge = self.nodes[:3], self.nodes[3]
         self.ids = {node: eventually(node.status, 20, "a status")["self"] for node in self.nodes}
-        self.wait_for_format(4)
 
     @property
     def servers(self):

@@ -14,7 +14,9 @@ from harness.terminal import ERROR, TerminalCase
 DAILY = {"limit": 100, "window": "day"}
 
 
-class RefundCase(TerminalCase, MovedClockCase):
+class Warnings(TerminalCase, MovedClockCase):
+    arguments = ALLOW_LOOPBACK
+
     def setUp(self) -> None:
         super().setUp()
         self.slug = self.workspace()
@@ -28,21 +30,6 @@ class RefundCase(TerminalCase, MovedClockCase):
         result = self.cli(noun, "refund", *payer, "--cost", 25)
         self.assertIn("includes 19 units from an earlier", result.stderr)
         self.assertEqual(json.loads(result.stdout)["refunded"], 25)
-
-
-class OlderFormat(RefundCase):
-    arguments = ("--format-max", "4")
-
-    def test_a_refund_warns_if_it_reaches_an_earlier_window(self) -> None:
-        self.check_refund("keys", self.key(self.slug, quota=DAILY).id)
-        flags = ("--name", "a", "--environment", "live", "--quota", "100/day")
-        account = self.one("accounts", "create", *self.home, *flags)["id"]
-        self.check_refund("keys", self.key(self.slug, account=account).id)
-
-
-class Warnings(RefundCase):
-    arguments = ALLOW_LOOPBACK
-    format = 5
 
     def create(self, *flags: str) -> subprocess.CompletedProcess[str]:
         return self.cli("keys", "create", *flags, *self.home, "--name=a", "--environment=live")
@@ -152,5 +139,8 @@ class Warnings(RefundCase):
 
     def test_a_refund_warns_if_it_reaches_an_earlier_window(self) -> None:
         self.check_refund("keys", self.key(self.slug, quota=DAILY).id)
+        flags = ("--name", "a", "--environment", "live", "--quota", "100/day")
+        account = self.one("accounts", "create", *self.home, *flags)["id"]
+        self.check_refund("keys", self.key(self.slug, account=account).id)
         self.cli("customers", "set", "ada", *self.home, "--quota", "100/day")
         self.check_refund("customers", "ada", *self.home)
