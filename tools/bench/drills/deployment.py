@@ -33,13 +33,12 @@ COSTLY_SCOPE = "extractions:write"  # five units in the recipe
 @dataclass(frozen=True)
 class Settings:
     title: str
-    ledger_format: int
     is_resilient: bool
 
 
 SETTINGS = {
-    "defaults": Settings("With the defaults", 4, is_resilient=False),
-    "resilient": Settings("With `staleFor` and an overdraft", 5, is_resilient=True),
+    "defaults": Settings("With the defaults", is_resilient=False),
+    "resilient": Settings("With `staleFor` and an overdraft", is_resilient=True),
 }
 
 
