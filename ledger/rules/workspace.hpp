@@ -142,7 +142,7 @@ inline constexpr auto workspace_table = [] {
     using enum WorkspaceField::TextForm;
     // clang-format off
     return std::to_array<WorkspaceField>({
-        {"slug", &Document::slug, 1, required, "slug", {.text = slug}},
+        {"slug", &Document::slug, 1, required, {}, {.text = slug}},
         {"name", &Document::name, 1, required, "name", {.text = prose}},
         {"prefix", &Document::prefix, 1, required, "prefix", {.text = tag}},
         {"environments", &Document::environments, 1, required},

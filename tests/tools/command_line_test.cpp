@@ -24,7 +24,7 @@ CommandLine line_of(const Texts& arguments) {
 }
 
 std::string problem_of(const Texts& arguments, ExitCode expected) {
-    const ParsedCommandLine parsed = parse_command_line(commands_with_aliases(), arguments);
+    const ParsedCommandLine parsed = parse_command_line(commands_table(), arguments);
     CHECK(parsed.exit_code == expected);
     return parsed.problem;
 }
@@ -116,23 +116,23 @@ TEST_CASE("every command follows the convention") {
         CHECK_FALSE(matches(row.words, " (show|view|new|add|open|change|edit|remove|create-)"));
         if (matches(row.words, " (get|update|delete|set)$")) CHECK_FALSE(row.argument.empty());
         if (row.words.ends_with(" list")) CHECK(row.argument.empty());
-        for (const CommandFlag& flag : row.flags)
-            if (flag.name == "slug" || flag.name == "id") CHECK(flag.help == unlisted_flag);
+        CHECK_FALSE(takes_flag(row, "slug"));
+        CHECK_FALSE(takes_flag(row, "id"));
     }
 }
 
-TEST_CASE("each spelling runs its command, but only the regular one is listed") {
-    const CommandTable table = commands_with_aliases();
-    for (const CommandRow& row : table) {
-        INFO(row.words);
-        const ParsedCommandLine parsed = parse_command_line(table, words_of(row));
-        CHECK(parsed.problem.empty());
-        CHECK(parsed.line.command == &row);
-        const std::string_view noun = row.words.substr(0, row.words.find(' '));
-        if (noun == row.words) continue;
-        const std::string entry = "\n  " + std::string(row.words) + " ";
-        CHECK((help_text(table, noun)->find(entry) != std::string::npos) == row.alias_of.empty());
-    }
+TEST_CASE("backup is short for backups create, but only in the place of a command") {
+    CHECK(line_of({"backup", "--to", "backup"}).command->words == "backups create");
+    CHECK(line_of({"--no-verify", "backup", "--to", "backup"}).value("to") == "backup");
+    CHECK(line_of({"help", "backup"}).arguments == Texts{"backups", "create"});
+    CHECK(line_of({"workspaces", "get", "backup"}).arguments == Texts{"backup"});
+    CHECK(problem_of({"backup", "list", "--to", "x"}, ExitCode::usage).contains("argument list"));
+}
+
+TEST_CASE("a noun without its verb runs no command") {
+    for (const Texts& words : {Texts{"events"}, Texts{"events", "--follow"},
+                               Texts{"statements", "--workspace", "acme"}})
+        CHECK(problem_of(words, ExitCode::usage) == "keyledger: no command given");
 }
 
 TEST_CASE("the overview names every noun on one screen") {
@@ -147,7 +147,7 @@ TEST_CASE("the overview names every noun on one screen") {
 }
 
 TEST_CASE("the default workspace is no filter, and reaches no destructive command or audit") {
-    const CommandTable table = commands_with_aliases();
+    const CommandTable table = commands_table();
     for (const CommandRow& row : table) {
         INFO(row.words);
         Texts words = words_of(row);
@@ -209,7 +209,8 @@ TEST_CASE("no flag of any command drops one of two values silently") {
 TEST_CASE("a switch of a command takes no value, not even a no") {
     CHECK(problem_of({"tokens", "revoke", "--yes=false"}, ExitCode::usage) ==
           "--yes: takes no value");
-    CHECK(problem_of({"events", "--follow=1"}, ExitCode::usage) == "--follow: takes no value");
+    CHECK(problem_of({"events", "list", "--follow=1"}, ExitCode::usage) ==
+          "--follow: takes no value");
 }
 
 TEST_CASE("a flag with a letter goes by it too") {
@@ -271,7 +272,7 @@ TEST_CASE("a flag of another command is unknown") {
 
 TEST_CASE("a flag without its value is refused") {
     CHECK(problem_of({"serve", "--data"}, ExitCode::configuration) == "--data: needs a value");
-    CHECK(problem_of({"token", "inspect", "--file"}, ExitCode::usage) == "--file: needs a value");
+    CHECK(problem_of({"tokens", "inspect", "--file"}, ExitCode::usage) == "--file: needs a value");
 }
 
 TEST_CASE("a command line that makes no sense is refused") {
@@ -293,7 +294,7 @@ TEST_CASE("a command line that makes no sense is refused") {
 }
 
 TEST_CASE("a token as an argument is refused, and not repeated") {
-    const std::string said = problem_of({"token", "inspect", "hr_live_secret"}, ExitCode::usage);
+    const std::string said = problem_of({"tokens", "inspect", "hr_live_secret"}, ExitCode::usage);
     CHECK(said.find("never pass a token") != std::string::npos);
     CHECK(said.find("secret") == std::string::npos);
 }
@@ -348,7 +349,7 @@ TEST_CASE("help and version have flags as well") {
     CHECK(line_of({"-h"}).arguments == Texts{});
     CHECK(line_of({"--version"}).command->words == "version");
     CHECK(line_of({"config", "--help"}).arguments == Texts{"config"});
-    CHECK(line_of({"help", "token", "inspect"}).arguments == Texts{"token", "inspect"});
+    CHECK(line_of({"help", "tokens", "inspect"}).arguments == Texts{"tokens", "inspect"});
 }
 
 TEST_CASE("help names every command, and every flag of a command") {

@@ -57,10 +57,8 @@ TEST_CASE("the manual has every command, flag and setting") {
     for (const CommandRow& row : commands_table()) {
         INFO(row.words);
         CHECK(page.find(".SS keyledger " + in_roff(std::string(row.words))) != page.npos);
-        for (const CommandFlag& flag : flags_of(row)) {
-            if (flag.help == unlisted_flag) continue;
+        for (const CommandFlag& flag : flags_of(row))
             CHECK(page.find("\\-\\-" + in_roff(std::string(flag.name)) + "\\fR") != page.npos);
-        }
     }
     for (const SettingRow& setting : settings_table()) {
         INFO(setting.name);

@@ -48,7 +48,7 @@ ParsedCommandLine parse(const CommandRow& row, const Words& flags) {
 }
 
 ParsedCommandLine parse(const Words& words) {
-    return parse_command_line(commands_with_aliases(), words);
+    return parse_command_line(commands_table(), words);
 }
 
 std::map<std::string, Words> values_in(const CommandLine& line) {
@@ -75,7 +75,7 @@ void check_empty_value(const CommandRow& row, const Flag& empty) {
 
 TEST_CASE("an empty value of any flag leaves all other flags and arguments as they are") {
     std::set<std::string> tried;
-    for (const CommandRow& row : commands_with_aliases()) {
+    for (const CommandRow& row : commands_table()) {
         std::vector<Flag> flags = all_flags(row);
         std::erase_if(flags, [](const Flag& flag) { return !flag.takes_value; });
         for (const Flag& flag : flags) {
@@ -89,14 +89,13 @@ TEST_CASE("an empty value of any flag leaves all other flags and arguments as th
 }
 
 TEST_CASE("a missing value of any flag is refused before any other flag") {
-    for (const CommandRow& row : commands_with_aliases()) {
+    for (const CommandRow& row : commands_table()) {
         const std::vector<Flag> flags = all_flags(row);
         const Flag* first = nullptr;
         for (const Flag& flag : flags) {
             if (!flag.takes_value) continue;
             if (!first) first = &flag;
             for (const Flag& other : flags) {
-                if (other.spelling == "-f") continue;  // It stays a value, as a later test shows.
                 // A short run has each flag in both places, but not each pair.
                 if (!budget(&flag == first || &other == first, true)) continue;
                 const std::string next = other.spelling + (other.takes_value ? "=x" : "");
@@ -110,7 +109,7 @@ TEST_CASE("a missing value of any flag is refused before any other flag") {
 }
 
 TEST_CASE("an empty value turns no switch of any command on") {
-    for (const CommandRow& row : commands_with_aliases()) {
+    for (const CommandRow& row : commands_table()) {
         for (const CommandFlag& flag : flags_of(row)) {
             if (!flag.value.empty()) continue;
             const std::string name = "--" + std::string(flag.name);
@@ -132,13 +131,11 @@ TEST_CASE("short flags, global flags and those of other commands are not taken a
     }
 }
 
-TEST_CASE("-f is --file, as kubectl spells it, but stays a value behind another flag") {
+TEST_CASE("-f is --file, as kubectl spells it") {
     for (const Words& words : {Words{"apply", "-f", "a=b"}, Words{"apply", "-f=a=b"},
                                Words{"apply", "-fa=b"}, Words{"workspaces", "create", "-f", "a=b"}})
         CHECK(parse(words).line.value("file") == "a=b");
     CHECK(parse({"apply", "-f", "-", "--file", "b"}).line.flags.at("file") == Words{"-", "b"});
-    CHECK(parse({"apply", "--reason", "-f"}).line.value("reason") == "-f");
-    CHECK(parse({"apply", "--reason", "-f=a"}).line.value("reason") == "-f=a");
     CHECK(parse({"apply", "--reason", "-f", "a"}).exit_code == ExitCode::usage);
 }
 

@@ -275,7 +275,6 @@ add_library(tools_commands STATIC
     program/backup_commands.cpp
     program/client_commands.cpp
     program/cluster_commands.cpp
-    program/command_aliases.cpp
     program/commands_table.cpp
     program/customer_commands.cpp
     program/default_warnings.cpp

@@ -27,7 +27,7 @@ namespace {
 ExitCode run_arguments(const std::vector<std::string>& arguments) {
     const char* const workspace = std::getenv("KEYLEDGER_WORKSPACE");
     const ParsedCommandLine parsed =
-        parse_command_line(commands_with_aliases(), arguments, workspace ? workspace : "");
+        parse_command_line(commands_table(), arguments, workspace ? workspace : "");
     for (const std::string& warning : parsed.warnings) print_error(warning);
     if (parsed.problem.empty()) return run_with_default_warnings(parsed.line);
     print_error(parsed.problem);

@@ -71,7 +71,7 @@ class Offline(LedgerCase):
         for key in (self.first, self.second):
             for seq, document in self.documents[key.id].items():
                 with self.subTest(key=key.id, seq=seq):
-                    (told,) = self.lines("replay", "--until", seq, "--key", key.id)
+                    (told,) = self.lines("replay", "--until", seq, "--id", key.id)
                     self.assertEqual(told, document)
         last = self.documents[self.first.id][max(self.documents[self.first.id])]
         ids = [key["id"] for key in self.lines("replay", "--until", last["revokedAt"])]
@@ -126,8 +126,9 @@ class Offline(LedgerCase):
     def test_what_makes_no_sense_is_said(self):
         for arguments, status in (
             (("replay", "--until", "soon"), USAGE),
-            (("replay", "--key", "nobody"), USAGE),
-            (("replay", "--key", self.second.id, "--until", 2), NOT_FOUND),
+            (("replay", "--id", "nobody"), USAGE),
+            (("replay", "--key", self.second.id), USAGE),
+            (("replay", "--id", self.second.id, "--until", 2), NOT_FOUND),
             (("export", "--format", "xml"), USAGE),
             (("export", "--from", "later"), USAGE),
         ):
@@ -153,7 +154,7 @@ class Cut(LedgerCase):
         logs = (cut / "ledger").glob("*.log")
         longest = max(logs, key=lambda path: path.stat().st_size)
         longest.write_bytes(longest.read_bytes()[: longest.stat().st_size // 2])
-        for command in (("replay",), ("replay", "--key", key.id), ("export",)):
+        for command in (("replay",), ("replay", "--id", key.id), ("export",)):
             with self.subTest(command):
                 result = run_program("audit", *command, "--data", cut)
                 self.assertEqual((result.returncode, result.stdout), (INTEGRITY, ""))

@@ -326,10 +326,11 @@ ExitCode export_archive(const CommandLine& line, const std::string& archive, Exp
 ExitCode run_audit_replay(const CommandLine& line) {
     std::optional<KeyId> key;
     const bool is_export = line.has("export");
-    const std::string flag = is_export || line.has("id") ? "id" : "key";
-    if (const std::optional<std::string> text = line.value(flag)) {
+    if (line.has("key") && !is_export)
+        return tell(ExitCode::usage, "--key needs --export; to show one key, use --id");
+    if (const std::optional<std::string> text = line.value("id")) {
         key = parse_key_id(*text);
-        if (!key) return tell(ExitCode::usage, "--" + flag + " must be a key ID, key_...");
+        if (!key) return tell(ExitCode::usage, "--id must be a key ID, key_...");
     }
     const Audited audited = open_audited(line);
     if (!audited.log) return audited.exit_code;

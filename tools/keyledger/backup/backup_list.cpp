@@ -1,4 +1,4 @@
-// `keyledger backup list`.
+// `keyledger backups list`.
 
 #include "http/text/json_build.hpp"
 #include "tools/keyledger/backup/backup.hpp"

@@ -112,18 +112,12 @@ Set KEYLEDGER_URL, and sign in with `keyledger login` or KEYLEDGER_TOKEN.
 `keyledger help NOUN [VERB]` has details; `help --all` lists every command.
 )";
 
-// The verbs of a noun, including those that have moved to another noun. Empty if it has none.
+// The verbs of a noun. Empty if it has none.
 std::string noun_help(CommandTable table, std::string_view noun) {
     const std::string prefix = std::string(noun) + " ";
     std::string lines;
-    for (const CommandRow& row : table) {
-        const auto is_old_verb = [&](const CommandRow& old) {
-            return old.alias_of == row.words && old.words.starts_with(prefix);
-        };
-        if (!row.alias_of.empty()) continue;
-        if (row.words.starts_with(prefix) || std::ranges::any_of(table, is_old_verb))
-            lines += command_line_of(row);
-    }
+    for (const CommandRow& row : table)
+        if (row.words.starts_with(prefix)) lines += command_line_of(row);
     return lines.empty() ? lines : "Commands:\n" + lines;
 }
 
@@ -147,7 +141,6 @@ std::string command_help(const CommandRow& row) {
     }
     FlagSections sections;
     for (const CommandFlag& flag : flags) {
-        if (flag.help == unlisted_flag) continue;
         std::string help(flag.help);
         if (flag.name == "workspace" && row.uses_default_workspace)
             help += " [KEYLEDGER_WORKSPACE]";
@@ -177,11 +170,8 @@ bool is_everyday_flag(const CommandRow& row, const CommandFlag& flag) {
 
 std::optional<std::string> help_text(CommandTable table, std::string_view words) {
     if (words.empty()) return std::string(program_overview);
+    if (const CommandRow* row = find_command(table, words)) return command_help(*row);
     const std::string verbs = noun_help(table, words);
-    const CommandRow* row = find_command(table, words);
-    if (row && !row->alias_of.empty()) row = find_command(table, row->alias_of);
-    // `events` is both a noun and an alias.
-    if (row) return command_help(*row) + (verbs.empty() ? "" : "\n" + verbs);
     if (verbs.empty()) return std::nullopt;
     return "usage: keyledger " + std::string(words) + " VERB [FLAGS]\n\n" + verbs;
 }
@@ -192,7 +182,7 @@ std::string all_commands_help(CommandTable table) {
     std::ranges::sort(lines);
     std::string out = "Commands:\n";
     for (const std::string& line : lines) out += line;
-    out += "\nSpellings from earlier releases still work.\n\nExit codes:";
+    out += "\n`backup` is short for `backups create`.\n\nExit codes:";
     for (const auto& [code, what] : exit_code_meanings) {
         out += code == 0 ? " " : code == 6 ? ",\n" : ", ";
         out += std::to_string(code) + " " + std::string(what);

@@ -70,7 +70,7 @@ CLI::Option* add_flag(CLI::App& app, const std::string& name, std::string_view v
     return app.add_option(names)->expected(1)->take_all();
 }
 
-// "token inspect": a command within a command.
+// "tokens inspect": a command within a command.
 CLI::App* app_for(CLI::App& root, std::string_view words) {
     const std::size_t space = words.find(' ');
     const std::string first(words.substr(0, space));
@@ -160,17 +160,17 @@ ParsedCommandLine unknown_command(CommandTable table, const CLI::App& group) {
     const std::string see =
         "; `keyledger help" + (before.empty() ? before : " " + before) + "` lists the commands";
     const std::vector<std::string> rest = group.remaining();
-    if (rest.empty()) {
+    if (any_is_secret(rest)) return usage("keyledger" + std::string(secret_given));
+    if (rest.empty() || (!before.empty() && rest.front().starts_with('-'))) {
         ParsedCommandLine parsed = usage("keyledger: no command given");
         parsed.help = help_text(table, before).value_or("");
         return parsed;
     }
-    if (any_is_secret(rest)) return usage("keyledger" + std::string(secret_given));
     const std::string word = shown_part(rest.front());
     std::vector<std::string> known;
     for (const CompletedWord& next : words_after(table, before)) known.push_back(next.word);
     const std::string unknown = "keyledger: unknown command: " + log_value(word);
-    if (const CommandRow* alone = find_command(table, word); alone && alone->alias_of.empty())
+    if (find_command(table, word))
         return usage(unknown + "; did you mean `keyledger " + word + "`?");
     if (const CommandRow* meant = command_for_habit(table, before, word)) {
         const std::string words(meant->words);
@@ -346,10 +346,6 @@ ParsedCommandLine line_of(CommandTable table, const CLI::App& root, const Leaf& 
         return usage(command + std::string(secret_given) +
                      (reads_file ? "; to name a file, use --file FILE" : ""));
     }
-    // The first of two words may be a command too, and flags given to it would be ignored.
-    const CLI::App* const parent = leaf.app->get_parent();
-    if (parent != &root && !parent->parse_order().empty())
-        return usage("keyledger " + std::string(leaf.row->words) + ": put flags after both words");
     parsed.problem = take_unknown(table, root, leaf, line);
     if (parsed.problem.empty()) parsed.problem = fault_of_line(*leaf.row, line);
     if (!default_workspace.empty() &&
@@ -379,6 +375,17 @@ ParsedCommandLine faulty_flag(CommandTable table, const CLI::ParseError& error,
     const CommandRow* const row = find_command(table, words_of(&app));
     if (row && row->settings) parsed.exit_code = ExitCode::configuration;
     return parsed;
+}
+
+// The shipped unit and the chart run `keyledger backup`.
+std::vector<std::string> with_backup_expanded(std::vector<std::string> words) {
+    const auto command = std::ranges::find_if(
+        words, [](const std::string& word) { return word != "help" && !word.starts_with('-'); });
+    if (command != words.end() && *command == "backup") {
+        *command = "create";
+        words.insert(command, "backups");
+    }
+    return words;
 }
 
 }  // namespace
@@ -427,14 +434,14 @@ std::span<const std::string> CommandLine::values(const std::string& flag) const 
 ParsedCommandLine parse_command_line(CommandTable table,
                                      const std::vector<std::string>& arguments,
                                      std::string_view default_workspace) {
-    const auto paired = pair_flags_with_values(table, arguments);
+    const auto paired = pair_flags_with_values(table, with_backup_expanded(arguments));
     if (!paired) return usage(paired.error());
     CLI::App root;
     root.allow_extras();
     root.require_subcommand(0, 1);
     root.set_help_flag("-h,--help");
     root.add_flag("--version")->disable_flag_override();
-    const std::vector<Leaf> leaves = add_commands(table, arguments, root);
+    const std::vector<Leaf> leaves = add_commands(table, paired->words, root);
     // CLI11 reports by throwing; from here on it is a value.
     try {
         root.parse(std::vector<std::string>(paired->words.rbegin(), paired->words.rend()));

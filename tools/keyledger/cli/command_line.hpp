@@ -40,9 +40,6 @@ struct CommandFlag {
     std::string_view unless{};  // the flag that can take the place of a needed one
 };
 
-// In place of the help of a flag that only remains for released scripts.
-inline constexpr std::string_view unlisted_flag;
-
 constexpr CommandFlag with_repeat(CommandFlag flag, Repeated repeated) {
     flag.repeated = repeated;
     return flag;
@@ -89,8 +86,6 @@ struct CommandRow {
     // Only for commands that fail without --workspace, so that the default is never a filter. Those
     // that end access, change keys in bulk or audit always need the flag.
     bool uses_default_workspace = false;
-    // The regular words, if `words` is an older spelling. Help and completion don't offer it.
-    std::string_view alias_of{};
 };
 
 // A table must have the commands `help` and `version`, and outlive the lines parsed with it.
@@ -130,7 +125,7 @@ struct ParsedCommandLine {
 // `arguments` without the program's name. `--help` anywhere is the command `help` with the
 // command's words as its argument. What has the shape of a token or of a signing key is refused
 // wherever it stands, and not repeated: all users of a machine can see arguments. Nor is the value
-// of a flag that is unknown.
+// of a flag that is unknown. `backup` is short for `backups create`.
 ParsedCommandLine parse_command_line(CommandTable table, const std::vector<std::string>& arguments,
                                      std::string_view default_workspace = {});
 

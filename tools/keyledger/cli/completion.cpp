@@ -93,7 +93,7 @@ std::string bash_completion(CommandTable table) {
         "    local current=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}\n"
         "    local candidates= with_value= forms= names= with_workspaces= with_plans=\n"
         "    case \"${COMP_WORDS[1]:-} ${COMP_WORDS[2]:-}\" in\n";
-    for (const CommandRow& row : subcommands_first(table)) {
+    for (const CommandRow& row : table) {
         const bool nested = row.words.find(' ') != std::string_view::npos;
         const std::string pattern = "\"" + std::string(row.words) + (nested ? "\"" : " \"*");
         out += "        " + pattern + ") candidates=\"" + completion_flags(row) +

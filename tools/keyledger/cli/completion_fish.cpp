@@ -67,10 +67,7 @@ std::string fish_completion(CommandTable table) {
         words_where(table, "");
     for (const std::string& group : command_groups(table)) out += words_where(table, group);
     for (const CommandRow& row : table) {
-        const std::string runs = "__keyledger_runs " + std::string(row.words);
-        std::string condition = runs;
-        for (const CompletedWord& next : words_after(table, row.words))
-            condition += "; and not " + runs + " " + next.word;
+        const std::string condition = "__keyledger_runs " + std::string(row.words);
         for (const CompletedFlag& flag : completed_flags(row)) out += flag_where(condition, flag);
         if (!row.argument_words.empty())
             out += "complete -c keyledger -n '" + condition + "' -a " +

@@ -60,7 +60,6 @@ CompletedFlag completed(const SettingRow& setting) {
 std::vector<CompletedWord> words_after(CommandTable table, std::string_view before) {
     std::map<std::string, std::string> found;
     for (const CommandRow& row : table) {
-        if (!row.alias_of.empty()) continue;
         const std::size_t space = row.words.find(' ');
         const bool has_two = space != std::string_view::npos;
         const std::string_view first = row.words.substr(0, space);
@@ -83,18 +82,9 @@ Words command_groups(CommandTable table) {
     return groups;
 }
 
-std::vector<std::reference_wrapper<const CommandRow>> subcommands_first(CommandTable table) {
-    std::vector<std::reference_wrapper<const CommandRow>> rows(table.begin(), table.end());
-    std::stable_partition(rows.begin(), rows.end(), [](const CommandRow& row) {
-        return row.words.find(' ') != std::string_view::npos;
-    });
-    return rows;
-}
-
 std::vector<CompletedFlag> completed_flags(const CommandRow& row) {
     std::vector<CompletedFlag> flags;
     for (const CommandFlag& flag : flags_of(row)) {
-        if (flag.help == unlisted_flag) continue;
         flags.push_back({.name = std::string(flag.name),
                          .letter = flag.letter,
                          .value = std::string(flag.value),

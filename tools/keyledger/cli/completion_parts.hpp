@@ -3,7 +3,6 @@
 
 #include "tools/keyledger/cli/command_line.hpp"
 
-#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,8 +32,5 @@ std::vector<CompletedFlag> completed_flags(const CommandRow& row);
 std::string_view argument_names(const CommandRow& row);
 // Whether files are what the value may be.
 bool names_file(const CompletedFlag& flag);
-
-// A shell takes the first pattern that matches, so `events forward` must precede `events`.
-std::vector<std::reference_wrapper<const CommandRow>> subcommands_first(CommandTable table);
 
 }}  // namespace keyledger::tools

@@ -92,7 +92,7 @@ std::string zsh_completion(CommandTable table) {
         "    fi\n"
         "    # _arguments takes the command for the program.\n"
         "    case \"$words[2] $words[3]\" in\n";
-    for (const CommandRow& row : subcommands_first(table)) {
+    for (const CommandRow& row : table) {
         const bool has_two = row.words.find(' ') != std::string_view::npos;
         const std::string pattern = "'" + std::string(row.words) + (has_two ? "'" : " '*");
         out += "        " + pattern + ")\n            shift " + (has_two ? "2" : "1") +

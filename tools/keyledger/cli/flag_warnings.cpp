@@ -50,8 +50,7 @@ bool is_distance_in_days(const std::string& text) {
 }  // namespace
 
 std::vector<std::string> flag_warnings(const CommandLine& line) {
-    const CommandRow& row = *line.command;
-    const std::string_view command = row.alias_of.empty() ? row.words : row.alias_of;
+    const std::string_view command = line.command->words;
     std::vector<std::string> warnings;
     for (const EmptyFlagEffect& empty : empty_flag_effects) {
         if ((empty.command.empty() || empty.command == command) && line.value(empty.flag) == "")

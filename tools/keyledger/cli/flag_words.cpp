@@ -37,8 +37,6 @@ std::string without_flag_value(const std::string& word) {
 // dry run. Other words with a dash, such as `-7d` or `-owner`, are values.
 bool is_known_flag(CommandTable table, const FlagForms& own, const std::string& word) {
     const std::string name = without_flag_value(word);
-    // Releases took this for a value, and scripts may rely on that.
-    if (name == "-f") return false;
     if (own.contains(name) || name == "--help" || name == "-h" || name == "--version") return true;
     return std::ranges::any_of(table, [&](const CommandRow& row) {
         if (name.starts_with("--")) return flag_forms_of(row).contains(name);

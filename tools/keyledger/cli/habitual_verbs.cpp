@@ -47,8 +47,7 @@ const CommandRow* command_for_habit(CommandTable table, std::string_view noun,
         const std::string prefix = std::string(habit.of_nouns.empty() ? noun : "keys") + " ";
         std::istringstream verbs{std::string(habit.verbs)};
         for (std::string meant; verbs >> meant;) {
-            const CommandRow* const row = find_command(table, prefix + meant);
-            if (row) return row->alias_of.empty() ? row : find_command(table, row->alias_of);
+            if (const CommandRow* row = find_command(table, prefix + meant)) return row;
         }
     }
     return nullptr;

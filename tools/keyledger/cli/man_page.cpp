@@ -75,8 +75,7 @@ std::string command_entry(const CommandRow& row) {
     if (!row.about.empty()) out += ".PP\n" + lines_of(row.about);
     std::string more;
     for (const CommandFlag& flag : row.flags)
-        if (flag.help != unlisted_flag)
-            (is_everyday_flag(row, flag) ? out : more) += flag_entry(flag);
+        (is_everyday_flag(row, flag) ? out : more) += flag_entry(flag);
     out += more;
     if (row.settings) out += ".PP\nIts other flags are settings; see \\fBSETTINGS\\fR.\n";
     return out + ".PP\n.EX\n" + lines_of(row.example) + ".EE\n";

@@ -1,5 +1,5 @@
 #pragma once
-// `keyledger token inspect`: what a token says of itself.
+// `keyledger tokens inspect`: what a token says of itself.
 
 #include "http/json/json_document.hpp"
 

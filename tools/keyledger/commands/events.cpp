@@ -1,4 +1,4 @@
-// `keyledger events` and `events forward`: pages of the past, or a stream that goes on.
+// `keyledger events list` and `forward`: pages of the past, or a stream that goes on.
 
 #include "http/reports/event_detail.hpp"
 #include "http/text/text_width.hpp"

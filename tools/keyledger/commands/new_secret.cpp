@@ -16,7 +16,7 @@ std::string secret_word(SecretOf holder) {
 std::string rotation_command(SecretOf holder) {
     if (holder == SecretOf::key) return "keyledger keys rotate";
     return holder == SecretOf::webhook ? "keyledger webhooks rotate"
-                                       : "keyledger edges rotate-token";
+                                       : "keyledger edge-groups rotate";
 }
 
 // This is the server's time of the change; the local clock may differ.

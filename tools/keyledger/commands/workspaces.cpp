@@ -104,8 +104,6 @@ ExitCode save_workspace(Api& api, const HttpCall& call) {
 }  // namespace
 
 ExitCode create_workspace(Api& api) {
-    if (api.line().has("slug") && !api.line().arguments.empty())
-        return api.fail("SLUG and --slug can't be combined", ExitCode::usage);
     RequestBody body(api.line());
     if (const auto ended = start_from_profile(api, body)) return *ended;
     body.start_from_file();

@@ -41,7 +41,7 @@ void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
     } else if (state == "blocked") {
         findings.push_back({Health::warn, "webhook",
                             name + " is blocked, and " + behind + latest_error(webhook),
-                            test + "; `keyledger webhooks change " + id +
+                            test + "; `keyledger webhooks update " + id +
                                 " --after now` skips the notices that are waiting"});
     } else if (behind_of(webhook) >= webhook_behind_told) {
         findings.push_back({Health::warn, "webhook", name + " is " + behind + latest_error(webhook),

@@ -385,7 +385,7 @@ ExitCode search(Api& api, const Question& question) {
 void explain_group_token(const JsonValue& answer) {
     const std::string group = escape_controls(text_at(answer, "edgeGroupId"));
     if (group.empty()) return;
-    print_error("a token belongs to an edge group; `keyledger edges rotate-token " + group +
+    print_error("a token belongs to an edge group; `keyledger edge-groups rotate " + group +
                 "` issues a new one");
 }
 

@@ -16,7 +16,7 @@ constexpr CommandFlag replay_flags[] = {
     from_export_flag,
     {"until", "SEQ|TIME", "As of this event or time [now]"},
     {"id", "KEY", "Only this key"},
-    {"key", "VKEY", "With --export: verifier key of the ledger; with --data: the same as --id"},
+    {"key", "VKEY", "With --export: verifier key of the ledger"},
     {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
 };
 

@@ -43,7 +43,6 @@ constexpr CommandFlag field_flags[] = {
 };
 constexpr CommandFlag create_only_flags[] = {
     {"profile", "NAME", "Start from this built-in profile, such as hostreach"},
-    {"slug", "SLUG", unlisted_flag},
     {"name", "TEXT", "Display name"},
     {"prefix", "PREFIX", "Prefix of all its tokens"},
     repeatable({"environment", "NAME[:TAG]", "An environment, and its tag in tokens; repeatable"}),

@@ -85,9 +85,9 @@ ExitCode inspect_token_given(const CommandLine& line) {
 ExitCode print_completion(const CommandLine& line) {
     if (line.has("names")) return print_completed_names(line);
     const std::string shell = line.arguments.empty() ? "" : line.arguments.front();
-    if (shell == "bash") return show(bash_completion(commands_with_aliases()));
-    if (shell == "zsh") return show(zsh_completion(commands_with_aliases()));
-    if (shell == "fish") return show(fish_completion(commands_with_aliases()));
+    if (shell == "bash") return show(bash_completion(commands_table()));
+    if (shell == "zsh") return show(zsh_completion(commands_table()));
+    if (shell == "fish") return show(fish_completion(commands_table()));
     return say(line, "unsupported shell; use bash, zsh or fish", ExitCode::usage);
 }
 
@@ -99,8 +99,7 @@ ExitCode print_version(const CommandLine& /*line*/) {
 ExitCode print_help(const CommandLine& line) {
     if (line.has("man")) return show(man_page(commands_table()));
     if (line.has("all")) return show(all_commands_help(commands_table()));
-    if (const auto text = help_text(commands_with_aliases(), joined(line.arguments)))
-        return show(*text);
+    if (const auto text = help_text(commands_table(), joined(line.arguments))) return show(*text);
     return say(line, "no such command; `keyledger help` lists them", ExitCode::usage);
 }
 

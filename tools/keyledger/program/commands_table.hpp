@@ -12,8 +12,6 @@ namespace keyledger { inline namespace tools {
 // A command is NOUN VERB [ID], or one word. Collections are plural, and their verbs are list, get,
 // create, update and delete; `set` creates or changes, and any other verb names an action.
 CommandTable commands_table();
-// The same, and a row for each older spelling.
-CommandTable commands_with_aliases();
 
 // The parts of the table follow. Each has its own file and namespace, because many of their flags
 // have the same names.
@@ -46,7 +44,7 @@ std::span<const CommandRow> identity_command_rows();
 std::span<const CommandRow> apply_command_rows();
 // Those of `keyledger audit`.
 std::span<const CommandRow> audit_command_rows();
-// `keyledger backup` and `keyledger restore`.
+// `keyledger backups` and `keyledger restore`.
 std::span<const CommandRow> backup_command_rows();
 
 template <std::size_t First, std::size_t Second, std::size_t Third>

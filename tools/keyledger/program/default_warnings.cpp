@@ -69,10 +69,8 @@ constexpr RiskyDefault risky_defaults[] = {
 };
 
 void warn_of_risky_defaults(const CommandLine& line) {
-    const CommandRow& row = *line.command;
-    const std::string_view command = row.alias_of.empty() ? row.words : row.alias_of;
     for (const RiskyDefault& risk : risky_defaults) {
-        if (risk.command != command || line.has(risk.flag)) continue;
+        if (risk.command != line.command->words || line.has(risk.flag)) continue;
         if (!risk.matters || risk.matters(line)) say(line, risk.message, ExitCode::success);
     }
 }

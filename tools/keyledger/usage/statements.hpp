@@ -1,5 +1,5 @@
 #pragma once
-// `keyledger statements` and `keyledger customers statements`.
+// `keyledger statements list` and `keyledger customers statements`.
 
 #include "tools/keyledger/api/api.hpp"
 
