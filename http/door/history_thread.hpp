@@ -25,8 +25,7 @@ public:
 // Whether `run` and `once` throw UnreadableLedger after a turn in which a read has failed.
 enum class OnReadFault : std::uint8_t { fail, go_on };
 
-// `run` and `once` on any HTTP thread. They take what they call by name, since GCC 12 destroys an
-// owning temporary of a co_await expression twice; it must last until they resume.
+// `run` and `once` on any HTTP thread. What they call must last until they resume.
 class HistoryThread {
 public:
     // `name` is shown where the system lists threads; at most 15 characters.

@@ -50,7 +50,6 @@ public:
         key_.add_value("quota", quota);
         if (!number_at(quota, "limit")) return add_balance(left, parts_[ColumnKind::used]);
 
-        // Released servers know only `remaining`.
         const std::uint64_t limit = number_at(quota, "limit").value_or(0);
         std::uint64_t remaining = left && !is_refill_due(quota) ? units(left) : limit;
         if (const RowCell used = parts_[budget ? ColumnKind::spend : ColumnKind::used])

@@ -38,10 +38,6 @@ std::optional<HttpAnswer> ImportRehearsal::ask(ImportBatch& batch) {
         return {};
     }
     has_stopped_ = true;
-    // A server without dry runs has no customers either.
-    const bool is_old =
-        answer.status == 400 && answer.body.find("\"/dryRun\"") != std::string::npos;
-    if (is_old && !options_.choices.brings_customers) return {};
     return answer;
 }
 

@@ -112,10 +112,9 @@ Called<JsonValue> rehearse_import(const ImportOptions& options, TextFile& text,
     return summary;
 }
 
-// A server from before plans and accounts answers 404.
 bool workspace_lacks(ApiCalls& api, const std::string& path) {
     const HttpAnswer answer = api.ask(api.get_call(path));
-    if (answer.status != 200) return answer.status == 404;
+    if (answer.status != 200) return false;
     const std::optional<JsonValue> list = parse_answer(answer.body);
     return list && list->find("items") && items_at(*list, "items").empty();
 }

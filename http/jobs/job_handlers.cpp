@@ -89,7 +89,6 @@ asio::awaitable<void> JobHandlers::run(Exchange& exchange, const Caller& caller,
     asker.newest = door_.tables().applied();
     asker.now = door_.now();
     asker.is_now_exact = true;
-    asker.has_newest_filters = true;
     const auto job = std::make_shared<JobStream>(service_, exchange.request,
                                                  content_type.ends_with("json") ? "\n" : "");
     if (!start(std::move(work), std::move(asker), job->channel())) {

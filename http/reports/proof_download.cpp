@@ -4,10 +4,8 @@
 #include "http/reports/audit_bundle.hpp"
 #include "http/reports/consistency.hpp"
 #include "ledger/base/bytes.hpp"
-#include "ledger/base/json_writer.hpp"
 #include "ledger/log/format_row.hpp"
 #include "ledger/proof/signers.hpp"
-#include "ledger/stored/event_codec.hpp"
 
 #include <variant>
 
@@ -17,26 +15,6 @@ namespace {
 // The server answers 202 while a seal or a checkpoint is on its way.
 constexpr int seal_looks_max = 25;
 constexpr int proof_attempts_max = 3;
-
-// A seal that other events have overtaken, in a proof with nothing that dates it.
-struct UndatedSeal {
-    ProvedEntry event;
-    std::uint64_t at_seq = 0;
-    std::uint64_t tree_size = 0;
-};
-
-std::optional<UndatedSeal> undated_seal_in(const HttpAnswer& first,
-                                           std::span<const VerifierKey> keys) {
-    if (first.status != 200) return {};
-    const auto parsed = parse_key_proof(first.body);
-    const auto* page = std::get_if<KeyProof>(&parsed);
-    if (!page || page->range || page->seal.dated_by) return {};
-    const auto event = decode(page->seal.event.leaf, {});
-    const auto* seal = event ? std::get_if<StreamHeadsSealed>(&event->body) : nullptr;
-    const auto opened = open_checkpoint(page->checkpoint, keys);
-    if (!seal || !opened || seal->at_seq + 1 >= page->seal.event.seq) return {};
-    return UndatedSeal{page->seal.event, seal->at_seq, opened->checkpoint.tree.size};
-}
 
 class ProofDownload {
 public:
@@ -49,7 +27,11 @@ public:
     Called<KeyProofResult> run() {
         for (int attempt = 1;; ++attempt) {
             KeyProofVerifier verifier(run_.source.keys);
-            HttpAnswer answer = dated(first_page(run_.source.seq));
+            HttpAnswer answer = first_page();
+            if (with_uses_ && request_.may_omit_uses && is_too_long(answer)) {
+                with_uses_ = false;
+                answer = first_page();
+            }
             if (is_too_long(answer)) {
                 return call_failure(
                     "this key has too many changes for the server to report; "
@@ -88,68 +70,13 @@ private:
                peek_next_cursor(first.body).has_value();
     }
 
-    HttpAnswer first_page(std::uint64_t covers) {
+    HttpAnswer first_page() {
         const auto& [since, until] = request_.times;
-        // Released servers refuse `limit`, and the first release also refuses `covers`.
-        for (bool knows_limit = true, knows_covers = true;;) {
-            std::string target = target_ + (with_uses_ ? "&uses=true" : "");
-            if (knows_limit) target += "&limit=10000";
-            if (knows_covers) target += "&covers=" + std::to_string(covers);
-            if (since) target += "&since=" + to_rfc3339(*since);
-            if (until) target += "&until=" + to_rfc3339(*until);
-            HttpAnswer answer = ask(run_.api.get_call(target));
-            if (answer.status == 400 && knows_limit) {
-                knows_limit = false;
-            } else if (answer.status == 400 && knows_covers) {
-                knows_covers = false;
-            } else if ((answer.status == 413 || is_too_long(answer)) && with_uses_ &&
-                       request_.may_omit_uses) {
-                with_uses_ = false;
-            } else {
-                return answer;
-            }
-        }
-    }
-
-    // Servers up to 0.3.0 send no `datedBy`. If it can't be added, the proof is still true.
-    HttpAnswer dated(HttpAnswer first) {
-        const auto seal = undated_seal_in(first, run_.source.keys);
-        if (!seal) return first;
-        const std::uint64_t next = seal->at_seq + 1;
-        const HttpAnswer entry =
-            ask(run_.api.get_call("/v1/ledger/entries/" + std::to_string(next)));
-        if (entry.status == 200) {
-            add_date(first.body, *seal, next, entry.body);
-            return first;
-        }
-        // That event is hidden from the caller or removed, but this seal can date a newer one.
-        HttpAnswer second = first_page(seal->event.seq);
-        if (second.status != 200) return first;
-        if (const auto newer = undated_seal_in(second, run_.source.keys))
-            add_date(second.body, *newer, seal->event.seq, seal->event.leaf);
-        return second;
-    }
-
-    // The date is verified later, with the rest of the page.
-    void add_date(std::string& page, const UndatedSeal& seal, std::uint64_t seq,
-                  std::string_view leaf) {
-        constexpr std::string_view opening = R"("seal":{)";
-        const std::size_t at = page.rfind(opening);
-        if (at == std::string::npos || seq > seal.at_seq + 1) return;
-        const Parameters place{{"seq", std::to_string(seq)},
-                               {"size", std::to_string(seal.tree_size)}};
-        const HttpAnswer answer =
-            ask(run_.api.get_call("/v1/ledger/proofs/inclusion" + query_text(place)));
-        const auto document = parse_answer(answer.body);
-        if (answer.status != 200 || !document) return;
-        std::string date;
-        JsonWriter writer(date);
-        writer.begin_object().field("seq", seq).field("entry", std::string_view(to_base64(leaf)));
-        writer.key("hashes").begin_array();
-        for (const JsonValue& hash : items_at(*document, "hashes"))
-            writer.value(std::string_view(hash.text));
-        writer.end_array().end_object();
-        page.insert(at + opening.size(), R"("datedBy":)" + date + ",");
+        std::string target = target_ + (with_uses_ ? "&uses=true" : "");
+        target += "&limit=10000&covers=" + std::to_string(run_.source.seq);
+        if (since) target += "&since=" + to_rfc3339(*since);
+        if (until) target += "&until=" + to_rfc3339(*until);
+        return ask(run_.api.get_call(target));
     }
 
     HttpCall call_for(const std::string& cursor) const {

@@ -13,7 +13,7 @@ namespace keyledger { inline namespace http {
 struct ProofRequest {
     std::string key{};
     bool with_uses = true;
-    // Whether to do without the checks if an older server has too many for its one page.
+    // Whether to do without the checks if they need a temporary file, and none is allowed.
     bool may_omit_uses = false;
     CheckTimes times{};
     ProofFile* file = nullptr;  // gets the pages, one a line

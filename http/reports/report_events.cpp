@@ -106,12 +106,7 @@ Called<> add_revocation(ReportRun& run, ReportWriter& writer, const JsonValue& e
 }  // namespace
 
 Called<> run_revocations_report(ReportRun& run, ReportWriter& writer) {
-    // The first release takes only one type.
-    const bool takes_lists =
-        run.source.caller.has_newest_filters ||
-        run.api.get("/v1/events?type=KeyRevoked,KeyRotated&limit=1").status != 400;
-    Parameters parameters =
-        of_type(takes_lists ? "KeyRevoked,KeyRotated" : "KeyRevoked", run.source);
+    Parameters parameters = of_type("KeyRevoked,KeyRotated", run.source);
     if (run.source.workspace) parameters.emplace_back("workspace", *run.source.workspace);
     return each_event(run, parameters, "events",
                       [&](const JsonValue& event) { return add_revocation(run, writer, event); });

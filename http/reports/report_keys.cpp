@@ -109,7 +109,7 @@ Parameters candidates_for(std::span<const BegunReport> reports, ReportRun& run) 
     };
     if (report == Report::dormant) add_cutoff("unusedSince", run.source.unused_since);
     if (report == Report::over_age) add_cutoff("rotatedBefore", run.source.rotated_before);
-    if (!run.source.caller.has_newest_filters || report == Report::inventory) return parameters;
+    if (report == Report::inventory) return parameters;
     parameters.emplace_back("status", "active,suspended,pending");
     if (report == Report::no_expiry) parameters.emplace_back("neverExpires", "true");
     if (report == Report::over_lifetime) parameters.emplace_back("overLifetime", "true");
@@ -208,8 +208,7 @@ Called<> add_access(ReportRun& run, ReportWriter& writer, const Parameters& time
             parameters.emplace(parameters.begin(), "workspace", slug);
             if (!run.source.scopes.empty()) asked = &scope;
             if (asked) parameters.emplace_back("scope", scope);
-            if (row == privileged_item && scope.empty() && slug != system_slug &&
-                run.source.caller.has_newest_filters)
+            if (row == privileged_item && scope.empty() && slug != system_slug)
                 parameters.emplace_back("wildcards", "true");
             std::vector<JsonValue> ways;
             const auto keep_ways = [&](const JsonValue& page) {
@@ -222,16 +221,6 @@ Called<> add_access(ReportRun& run, ReportWriter& writer, const Parameters& time
         }
     }
     return {};
-}
-
-// Also sets the parameter `include`, unless the server refuses it, as 0.4.0 and older do.
-Called<> add_access_including(const char* include, ReportRun& run, ReportWriter& writer,
-                              const Parameters& time, AccessRow row) {
-    Parameters with_more = time;
-    with_more.emplace_back(include, "true");
-    Called<> added = add_access(run, writer, with_more, row);
-    if (added || added.error().status != 400 || writer.count() > 0) return added;
-    return add_access(run, writer, time, row);
 }
 
 std::optional<JsonValue> access_period_item(const JsonValue& access, const std::string& workspace,
@@ -282,11 +271,11 @@ Called<> run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
 }
 
 Called<> run_privileged_report(ReportRun& run, ReportWriter& writer) {
-    const Parameters moment{{"asOf", run.source.as_of}};
+    Parameters moment{{"asOf", run.source.as_of}};
     // With scopes, the question is who could use them then. Without, it is which keys are risky,
     // and that includes those that will start to work by themselves.
-    if (!run.source.scopes.empty()) return add_access(run, writer, moment, privileged_item);
-    return add_access_including("includePending", run, writer, moment, privileged_item);
+    if (run.source.scopes.empty()) moment.emplace_back("includePending", "true");
+    return add_access(run, writer, moment, privileged_item);
 }
 
 Called<> run_access_report(ReportRun& run, ReportWriter& writer) {
@@ -296,8 +285,9 @@ Called<> run_access_report(ReportRun& run, ReportWriter& writer) {
     if (since >= until)
         return call_failure("the period must begin in the past, before its end",
                             FailureKind::usage);
-    const Parameters period{{"since", to_rfc3339(since)}, {"until", to_rfc3339(until)}};
-    return add_access_including("includeInstants", run, writer, period, access_period_item);
+    const Parameters period{
+        {"since", to_rfc3339(since)}, {"until", to_rfc3339(until)}, {"includeInstants", "true"}};
+    return add_access(run, writer, period, access_period_item);
 }
 
 }}  // namespace keyledger::http

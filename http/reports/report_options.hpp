@@ -56,9 +56,8 @@ struct ReportCaller {
     std::optional<std::string> bound_workspace{};
     std::string server{};  // as the caller names it
     std::uint64_t newest = 0;
-    Timestamp now{};                  // by the server's clock
-    bool is_now_exact = false;        // else it is cut to a second
-    bool has_newest_filters = false;  // which make lists shorter, and which older servers refuse
+    Timestamp now{};            // by the server's clock
+    bool is_now_exact = false;  // else it is cut to a second
     ArchivedPart archived{};
 };
 

@@ -93,9 +93,6 @@ Called<> run_lists(ReportRun& run, std::span<const BegunReport> reports) {
             return call_failure("this report needs a key that isn't bound to a workspace",
                                 FailureKind::not_authorised);
         }
-        if (report.kind.report == Report::statements && !run.source.caller.has_newest_filters &&
-            run.api.get("/v1/events?type=StatementsPosted&limit=1").status == 400)
-            return call_failure("the server has no statements: it is older than version 0.4.0");
     }
     TRY(read_unknown_periods(run, facts));
     std::vector<BegunReport> of_keys;
@@ -121,17 +118,12 @@ Called<> run_with_proof(ReportRun& run, const BegunReport& report, ProofFile* fi
 }
 
 // `all` writes what it can, where asking for one of these reports alone is an error.
-void drop_impossible_reports(ApiCalls& api, const ReportSource& source, ReportSink& sink,
+void drop_impossible_reports(const ReportSource& source, ReportSink& sink,
                              std::vector<const ReportKind*>& chosen) {
     const auto drop = [&](std::string_view name, const char* why) {
         if (std::erase(chosen, find_report(name)) > 0)
             sink.say_left_out("the report " + std::string(name) + " is left out: " + why);
     };
-    if (!source.caller.has_newest_filters &&
-        api.get("/v1/events?type=RequestAnswered&limit=1").status == 400) {
-        for (const char* name : {"access", "requests"})
-            drop(name, "the server is older than version 0.4.0");
-    }
     if (source.caller.bound_workspace)
         drop("requests", "it needs a key that isn't bound to a workspace");
     const Timestamp since = source.since.value_or(Timestamp{});
@@ -178,7 +170,7 @@ Called<WrittenReports> run_report(ApiCalls& api, const ReportOptions& options,
                                   ProgressView& progress) {
     std::vector<const ReportKind*> chosen = TRY(choose_reports(options));
     const ReportSource source = TRY(open_report_source(api, options, caller));
-    if (options.name == all_name) drop_impossible_reports(api, source, sink, chosen);
+    if (options.name == all_name) drop_impossible_reports(source, sink, chosen);
     std::vector<BegunReport> reports;
     for (const ReportKind* kind : chosen) {
         ReportWriter* const writer = TRY(sink.open(*kind));

@@ -169,11 +169,8 @@ private:
             return ListStep::go_on;
         };
         const Parameters types{{"type", "LedgerStarted,FormatRaised,RequestAnswered"}};
-        if (source_.caller.has_newest_filters ||
-            api_.get("/v1/events?type=RequestAnswered&limit=1").status != 400) {
-            TRY(api_.each_page("/v1/events", types, take));
-            unknown_.has_removed_requests = requests_from() > 0;
-        }
+        TRY(api_.each_page("/v1/events", types, take));
+        unknown_.has_removed_requests = requests_from() > 0;
         if (!was_always_recorded) unknown_.add(std::move(period));
         return {};
     }

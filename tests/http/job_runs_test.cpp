@@ -72,8 +72,7 @@ struct FakedReport : ReportSink {
     std::optional<ReportWriter> writer;
 };
 
-TEST_CASE_METHOD(FakedReport, "a report follows all pages, with the filters that the server has") {
-    caller.has_newest_filters = GENERATE(false, true);
+TEST_CASE_METHOD(FakedReport, "a report follows all pages, and lets the server filter") {
     api.add(keys, 200, R"({"items":[{"id":"a"},{"status":"revoked"}],"nextCursor":"c"})");
     api.add(keys, 503, "");
     api.add(keys, 200, R"({"items":[{"id":"b"}],"nextCursor":null})");
@@ -81,7 +80,7 @@ TEST_CASE_METHOD(FakedReport, "a report follows all pages, with the filters that
     CHECK(writer->count() == 2);
     const std::string& target = api.calls.back().target;
     CHECK(target.ends_with("cursor=c"));
-    CHECK((target.find("neverExpires") != target.npos) == caller.has_newest_filters);
+    CHECK(target.contains("neverExpires"));
 }
 
 TEST_CASE_METHOD(FakedReport, "an integrity report is unavailable until its receipt is ready") {

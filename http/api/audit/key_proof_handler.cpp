@@ -152,13 +152,6 @@ bool is_overtaken_by_removal(const EventLog& log, const ProofStart& start) {
     return start.cursor.has_uses_left() && until > start.cursor.uses_begin;
 }
 
-// The released `audit report key` would call a page a broken history, but after 413 it asks again
-// without checks. Newer command lines send `limit`.
-bool cannot_read_pages(const Request& request, const ProofQuestion& asked) {
-    return !asked.limit && !asked.cursor &&
-           header(request, "user-agent").value_or("").starts_with("keyledger/");
-}
-
 asio::awaitable<Handled> answer_proof_page(const AdminDoor& door, Exchange& exchange,
                                            const Caller& caller, const QueryReader& query,
                                            const PublishedCheckpoint& under,
@@ -181,8 +174,6 @@ asio::awaitable<Handled> answer_proof_page(const AdminDoor& door, Exchange& exch
     if (is_expired && start.anchor) co_return answer_not_covered_yet(exchange);
     if (is_expired) co_return ApiError::proof_expired;
     if (!body) co_return ApiError::internal;
-    if (!page.is_last() && cannot_read_pages(exchange.request, asked))
-        co_return ApiError::too_large;
     door.note_read(caller, query,
                    {.route = "/v1/keys/{id}/events",
                     .from = 0,

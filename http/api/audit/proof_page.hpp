@@ -18,7 +18,6 @@
 
 namespace keyledger { inline namespace http {
 
-// Every history that released servers prove must fit one page, or their verifiers can't read it.
 inline constexpr std::size_t proof_page_events_max = 10'000;
 inline constexpr std::size_t proof_page_bytes = std::size_t{16} * 1024 * 1024;
 

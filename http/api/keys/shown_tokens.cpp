@@ -10,9 +10,8 @@ namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
-asio::awaitable<Result<void, ApiError>> run_token_reader(const AdminDoor& door,
-                                                         const Exchange& exchange,
-                                                         const Caller* caller, TokenReader read) {
+asio::awaitable<Result<void, ApiError>> read_tokens(const AdminDoor& door, const Exchange& exchange,
+                                                    const Caller* caller, TokenReader read) {
     const Tables& tables = door.tables();
     HashSearch search(door.old_hashes(), HashSearch::Purpose::look_up);
     std::optional<std::string_view> workspace;

@@ -16,16 +16,9 @@ using TokenReader = std::function<void(const TokenLookup&)>;
 // Calls `read` like AdminDoor::work_on_body, and again whenever it had to wait for slow hashes. The
 // look-up finds the keys that the caller may see, or all keys if there is no caller. Returns an
 // error if a token that wasn't found may belong to a key all the same.
-boost::asio::awaitable<Result<void, ApiError>> run_token_reader(const AdminDoor& door,
-                                                                const Exchange& exchange,
-                                                                const Caller* caller,
-                                                                TokenReader read);
-
-// Keeps the std::function out of the co_await expression, where GCC 12 would destroy it twice.
-auto read_tokens(const AdminDoor& door, const Exchange& exchange, const Caller* caller,
-                 const auto& read) {
-    return run_token_reader(door, exchange, caller, std::cref(read));
-}
+boost::asio::awaitable<Result<void, ApiError>> read_tokens(const AdminDoor& door,
+                                                           const Exchange& exchange,
+                                                           const Caller* caller, TokenReader read);
 
 // Revokes the tokens that were found, and answers with `doubt` so that the caller tries again.
 boost::asio::awaitable<Handled> revoke_in_doubt(AdminDoor& door, Exchange& exchange,

@@ -36,9 +36,6 @@ ShownObjects fetch_collection(Api& api, const ConfigKind& kind, const std::strin
     if (answer.status == 404 &&
         text_at(parse_answer(answer.body).value_or(JsonValue{}), "rule") == "workspace_not_found")
         return {};
-    if (answer.status == 404)
-        return Failure{"the server has no " + path + "; it may be an older version",
-                       ExitCode::not_found};
     const auto first = api.understand(answer, {kind.key.empty() ? "revision" : "items"});
     if (!first) return Failure{{}, first.error()};
     if (kind.key.empty()) return std::vector{*first};

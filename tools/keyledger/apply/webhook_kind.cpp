@@ -98,11 +98,6 @@ std::optional<ReceiverMatch> match_receiver(ConfigPlanner& planner, const Config
     Api& api = planner.api();
     const HttpAnswer answer =
         api.ask_patiently(api.call("POST", "/v1/webhooks:compare", to_json(request)));
-    if (answer.status == 404 || answer.status == 405) {
-        planner.refuse("/name", "The server is an older version, whose webhooks have no names.",
-                       ExitCode::not_found);
-        return {};
-    }
     const std::optional<JsonValue> result = planner.understand(answer, {"sameUrl", "same"});
     if (!result) return {};
     return ReceiverMatch{result->find("sameUrl")->truth, result->find("same")->truth};

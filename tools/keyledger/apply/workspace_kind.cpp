@@ -18,7 +18,7 @@ JsonValue workspace_fields(const WorkspaceDocument& document,
     return parse_answer(text).value();
 }
 
-// Leaves out defaults, which keeps files short and lets older servers accept the document.
+// Leaves out defaults, which keeps files short.
 JsonValue brief_workspace_fields(const WorkspaceDocument& document) {
     const WorkspaceDocument defaults{};
     JsonValue fields = workspace_fields(document, &defaults);

@@ -111,7 +111,7 @@ ExitCode export_to_directory(const CommandLine& line, const ArchiveInput& input,
     if (locate_export(to.directory).is_partial) {
         say(line,
             "warning: this export is partial, with only the hashes of some removed events. It is "
-            "not an archive, and verifiers of 0.4.0 or older can't read it",
+            "not an archive",
             ExitCode::success);
     }
     return show("exported " + grouped(size) + " events to " + to.directory + "\n");

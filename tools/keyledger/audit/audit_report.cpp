@@ -155,15 +155,14 @@ public:
         Called<std::vector<std::string>> fetched = collector_->fetch(api, progress);
         salts_ = fetched ? std::move(*fetched) : std::vector<std::string>();
         if (fetched) return {};
-        // An old server, a proxy's list of routes or the key's limit must not cost the reports.
+        // A proxy's list of routes or the key's limit must not cost the reports.
         const int status = fetched.error().status;
         if (status != 403 && status != 404 && status != 429) return fetched.error();
         progress.clear();
         say_left_out(
             "nobody can verify the folder's names and addresses, because the server gave no "
             "salts: " +
-            (status == 404 ? "it is too old to have GET /v1/ledger/salts"
-                           : failure_text(fetched.error())));
+            failure_text(fetched.error()));
         return {};
     }
 
@@ -242,15 +241,11 @@ Called<bool> workspace_may_know_scope(ApiCalls& api, const std::string& slug,
         may_know = ++pages == pages_max || std::ranges::any_of(items, names_it);
         return may_know ? ListStep::stop : ListStep::go_on;
     };
-    Parameters ever{{"workspace", slug},
-                    {"scope", scope},
-                    {"since", to_rfc3339(Timestamp{})},
-                    {"includeInstants", "true"}};
-    if (const Called<> read = api.each_page("/v1/access", ever, take); !read) {
-        if (read.error().status != 400) return read.error();
-        ever.pop_back();  // version 0.4.0 and older refuse that parameter
-        TRY(api.each_page("/v1/access", ever, take));
-    }
+    const Parameters ever{{"workspace", slug},
+                          {"scope", scope},
+                          {"since", to_rfc3339(Timestamp{})},
+                          {"includeInstants", "true"}};
+    TRY(api.each_page("/v1/access", ever, take));
     if (may_know) return true;
     // This comes last, because a caller may lack the right to it, and the ledger records a 403.
     const auto workspace = api.object_in(api.get("/v1/workspaces/" + url_encoded(slug)), {"slug"});

@@ -95,11 +95,7 @@ private:
 
     ExitCode describe(const HttpAnswer& archive, Increment& increment) {
         const auto root = digest_from_hex(archive.header("X-Backup-Root"));
-        if (!root)
-            return api_.fail(
-                "the server is too old for backups to a bucket; upgrade it, or back "
-                "up to a directory",
-                ExitCode::error);
+        if (!root) return api_.fail("the response lacks the header X-Backup-Root", ExitCode::error);
         increment.lineage = {*root, archive.header("X-Backup-Continues") == "true"};
         HttpAnswer list = api_.ask_patiently(api_.call("GET", "/v1/erasures?format=list"));
         if (list.status != 200) return api_.fail(list);

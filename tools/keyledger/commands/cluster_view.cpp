@@ -55,7 +55,7 @@ constexpr Column columns[] = {
     {"CERTIFICATE UNTIL", "", certificate_text},
 };
 
-// ", which runs keyledger 0.2.0 (c3b1834)", as /version has it; an older one names no commit.
+// ", which runs keyledger 0.6.0 (f775452)", as /version has it; a build may name no commit.
 std::string program_text(const JsonValue& program) {
     const std::string version = text_at(program, "version"), commit = text_at(program, "commit");
     if (version.empty()) return {};

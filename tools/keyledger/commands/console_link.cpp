@@ -22,10 +22,8 @@ Result<void, ExitCode> require_console(Api& api) {
         api.stream(api.call("GET", "/console/"), [](std::string_view) { return false; });
     if (page.status == 200) return {};
     if (page.status != 404) return api.fail(page);
-    return api.fail(
-        "this server has no web console: it was turned off (console = false), or the server is "
-        "older than the console",
-        ExitCode::not_found);
+    return api.fail("this server has no web console: it was turned off (console = false)",
+                    ExitCode::not_found);
 }
 
 }  // namespace

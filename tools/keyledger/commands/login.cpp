@@ -83,8 +83,7 @@ ExitCode log_in(Api& api) {
         return api.fail("a session can't be saved: " + made.error(), ExitCode::error);
     const HttpAnswer sso = api.client().call(api.call("GET", "/v1/sso"));
     if (sso.status == 404)
-        return api.fail("the server has no /v1/sso; it may be an older version or a light edge",
-                        ExitCode::not_found);
+        return api.fail("the server has no /v1/sso; it may be a light edge", ExitCode::not_found);
     TRY(api.understand(sso, {"enabled"}));
 
     std::string code = read_login_code(api);

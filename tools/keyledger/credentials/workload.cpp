@@ -164,7 +164,7 @@ Result<SavedSession, HttpAnswer> Workload::exchange(HttpClient& server,
         return SavedSession{session, system_clock().now() + time_until_renewal(*seconds)};
 
     std::string why = text_at(json, "error_description") + text_at(json, "detail");
-    if (answer.status == 404) why = "the server has no /v1/token; it may be an older version";
+    if (answer.status == 404) why = "the server has no /v1/token; it may be a light edge";
     if (why.empty()) why = exchange_status_text(answer);
     if (why.starts_with("audience:") && !audience_.empty())
         why += " The token is for " + audience_ + "; KEYLEDGER_IDENTITY_AUDIENCE changes that.";

@@ -166,7 +166,7 @@ std::vector<Finding> look_at_cluster(const HttpAnswer& answer,
     return judge_cluster(*cluster, clocks);
 }
 
-// Empty if the server is too old to have the list, or the token may not read it.
+// Empty if the server has no such list, or the token may not read it.
 std::vector<JsonValue> probe_list(HttpClient& client, const char* path, const std::string& token) {
     if (token.empty()) return {};
     const HttpAnswer answer = probe(client, path, token);

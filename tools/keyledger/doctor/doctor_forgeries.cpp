@@ -15,8 +15,7 @@ Finding unchecked_admin_keys(const HttpAnswer& answer) {
     if (exit_code_of(answer.status) == ExitCode::not_authorised)
         return {Health::warn, "admin keys", "not checked",
                 "use a token with keys:read for all workspaces"};
-    return {Health::warn, "admin keys", "not checked: " + failure_lines(answer).front(),
-            answer.status == 400 ? "upgrade the server: its sessions can be forged" : ""};
+    return {Health::warn, "admin keys", "not checked: " + failure_lines(answer).front(), {}};
 }
 
 }  // namespace

@@ -77,7 +77,7 @@ void Safeguards::read_metrics(std::string_view page) {
             duration_of(gauge_of(page, "keyledger_backup_interval_seconds").value_or(0));
     }
     const auto copies = gauge_of(page, "keyledger_checkpoint_copy_enabled");
-    if (!copies) return;  // an older server, or a light edge
+    if (!copies) return;  // a light edge
     is_from_server = true;
     copies_checkpoints = *copies > 0;
     has_signing_key_inside = gauge_of(page, "keyledger_signing_key_in_data_directory") > 0;

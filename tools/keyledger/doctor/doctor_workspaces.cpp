@@ -47,7 +47,7 @@ private:
                 is_refused_ = true;
                 return;
             }
-            // Older servers have no plans.
+            // A light edge has no such lists.
             if (answer.status == 404) return;
             const auto page = parse_answer(answer.body);
             if (answer.status != 200 || !page) {

@@ -168,7 +168,6 @@ Result<void, Failure> ExportApi::replay(const VerifiedExport& from, ExportView v
     caller_ = {.server = "an export, without personal values",
                .newest = view.proves_keys ? ledger_->seal.at_seq : head.size - 1,
                .now = node_->now(),
-               .has_newest_filters = true,
                .archived = ledger_->archived.value_or(ArchivedPart{})};
     return {};
 }

@@ -51,12 +51,7 @@ std::optional<Parameters> usage_parameters(const Api& api) {
 // Warns of everything that may make an invoice wrong, and returns whether there was anything.
 bool warn_about_usage(const Api& api, const JsonValue& totals, Timestamp now) {
     std::vector<std::string> warnings;
-    // Older servers round every time, and don't say so.
-    const auto is_moved = [&](const char* flag) {
-        const auto asked = parse_rfc3339(api.line().value(flag).value_or(""));
-        return asked && asked != time_at(totals, flag);
-    };
-    if (totals.find("rounded") || is_moved("since") || is_moved("until")) {
+    if (totals.find("rounded")) {
         warnings.push_back("the period was rounded to whole days in UTC: " +
                            text_at(totals, "since") + " to " + text_at(totals, "until"));
     }
@@ -70,7 +65,7 @@ bool warn_about_usage(const Api& api, const JsonValue& totals, Timestamp now) {
     return !warnings.empty();
 }
 
-// Names a mistyped filter, which older servers take for a period without usage.
+// Names a mistyped filter, which could pass for a period without usage.
 Result<void, ExitCode> check_usage_filters(Api& api) {
     struct Filter {
         const char *flag, *list, *problem;
