@@ -64,9 +64,9 @@ export default run({
     const searches = ['Globex, Inc.', `${idOf(1)}\n`, `2026-12-01T10:00:00Z KEY='${tokenOf(1)}'`];
     isEqual(searches.filter(isList), []);
   },
-  'old bookmarks and typed addresses still filter': () => {
-    const filter = filterOf(new URLSearchParams('only=unused&expiresBefore=+3d'));
-    isEqual([filter.status, filter.unusedSince, filter.expiresBefore], ['active', '-90d', '+3d']);
+  'a plus sign that was typed into the address stays one': () => {
+    const filter = filterOf(new URLSearchParams('status=active&expiresBefore=+3d'));
+    isEqual([filter.status, filter.expiresBefore], ['active', '+3d']);
   },
   'a patch has only the edited metadata': () => {
     const before = { big: 2 ** 60, none: null, constructor: 1, deep: { a: 1, b: 2 } };

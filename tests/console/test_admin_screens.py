@@ -62,7 +62,7 @@ class WhoActed(AdminCase):
         expect(page.get_by_role("row", name="unpaid").first).to_contain_text(who)
         expect(page.get_by_role("row", name="Session of sam")).to_contain_text("Signed in")
         expect(page.get_by_role("link", name="Ana")).to_have_count(0)
-        page.goto(f"{self.url}#/audit/changes")
+        page.goto(f"{self.url}#/changes")
         expect(page.get_by_text(f"Disputed · Suspended by {who}")).to_be_visible()
 
         page.evaluate("localStorage.setItem('keyledger-language', 'es')")

@@ -164,7 +164,7 @@ class Audit(BrowserCase):
     def test_what_happened_and_who_read_it(self):
         key, _ = self.key(name="Witnessed")
         self.root.post(f"/v1/keys/{key['id']}:revoke", {"reason": "laptop stolen"})
-        page = self.signed_in("#/audit/changes")
+        page = self.signed_in("#/changes")
         revoked = page.get_by_role("listitem").filter(has_text="laptop stolen")
         expect(revoked).to_contain_text("Witnessed")
         expect(revoked).to_contain_text("Revoked by root")

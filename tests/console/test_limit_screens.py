@@ -122,7 +122,7 @@ class Limits(BrowserCase):
         made = customer.post("/portal/hostreach/v1/workspaces/hostreach/keys", body)
         self.assertEqual(made.status, 201, made.body)
         whose = "Created by the portal for the keys of initech"
-        page = self.signed_in("#/keys/accounts?workspace=hostreach")
+        page = self.signed_in("#/customers?workspace=hostreach")
         expect(page.get_by_role("row", name="Shared limits")).to_contain_text(whose)
         self.assert_accessible(page)
         page.get_by_role("link", name="Shared limits").click()

@@ -49,13 +49,16 @@ class Navigation(JobCase):
     def test_links_lead_to_what_they_name(self):
         page = self.signed_in(f"#/keys/{self.of_zeta['id']}")
         expect(page.get_by_label("Current workspace")).to_have_value("zeta")
-        for old, tab in (
-            ("audit/readings", "Who read the history"),
-            ("keys/accounts", "Customers"),
+        for screen, tab in (
+            ("readings", "Who read the history"),
+            ("customers", "Customers"),
             ("admins", "Team"),
         ):
-            page.goto(f"{self.url}#/{old}")
+            page.goto(f"{self.url}#/{screen}")
             expect(navigation_link(page, tab)).to_have_attribute("aria-current", "page")
+        page.goto(f"{self.url}#/keys?workspace=zeta&only=unused")
+        expect(page.get_by_role("alert")).to_be_visible()
+        expect(page.get_by_role("link", name="Of Zeta")).to_have_count(0)
         page.goto(f"{self.url}#/keys/new?workspace=gone")
         expect(page.get_by_text("The workspace “gone” doesn’t exist")).to_be_visible()
         expect(page.get_by_role("button", name="Create key")).to_have_count(0)

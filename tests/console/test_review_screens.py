@@ -65,7 +65,7 @@ class FiveHundredKeys(ReviewCase):
             {(one["name"].split()[0], one["decision"], one["reason"]) for one in items},
             {("Shop", "keep", None), ("Old", "revoke", "Unused"), ("Wide", "revoke", "Replaced")},
         )
-        page.goto(self.url + "#/audit/changes?kind=reviews")
+        page.goto(self.url + "#/changes?kind=reviews")
         for words in ("Review signed", "Revoked: 120", "First quarter (500 keys)"):
             expect(page.get_by_text(f"{words} by Rita")).to_be_visible()
         self.assert_quiet()

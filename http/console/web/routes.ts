@@ -16,16 +16,9 @@ export interface ScreenProperties {
   query: URLSearchParams;
 }
 
-// Addresses of earlier versions, which may be in bookmarks and tickets.
-const moved: Record<string, string> = {
-  'audit/changes': 'changes',
-  'audit/readings': 'readings',
-  'keys/accounts': 'customers',
-};
-
 function parse(hash: string): Route {
   const [path = '', search = ''] = hash.replace(/^#\/?/, '').split('?', 2);
-  const [screen = '', ...rest] = (Object.hasOwn(moved, path) ? moved[path] : path).split('/');
+  const [screen = '', ...rest] = path.split('/');
   return { screen, id: safely(rest.join('/')), query: withTypedText(search) };
 }
 

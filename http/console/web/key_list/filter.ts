@@ -14,16 +14,8 @@ export const filterNames = [
 export type FilterName = (typeof filterNames)[number];
 export type Filter = Record<FilterName, string>;
 
-// Bookmarks from earlier versions have `only=`.
-const shorthands = new Map<string | null, Partial<Filter>>([
-  ['expiring', { status: 'active', expiresBefore: '+7d' }],
-  ['unused', { status: 'active', unusedSince: '-90d' }],
-  ['stale', { status: 'active', rotatedBefore: '-180d' }],
-]);
-
 export function filterOf(search: URLSearchParams): Filter {
-  const implied = shorthands.get(search.get('only'));
-  const entries = filterNames.map((name) => [name, search.get(name) ?? implied?.[name] ?? '']);
+  const entries = filterNames.map((name) => [name, search.get(name) ?? '']);
   const filter: Filter = Object.fromEntries(entries);
   // A plus sign that was typed into the address arrives as a space.
   for (const name of timeFilters) filter[name] = filter[name].replace(' ', '+');

@@ -39,7 +39,9 @@ export function MatchingKeys({ workspace, query, onList }: Properties): ReactEle
   const isNow = !pastMoment();
   const filter = filterOf(query);
   const order = (isNow && query.get('order')) || '';
-  const pathBy = (by: string) => keysPath(slug, { order: by, health: health(), ...filter });
+  // The server refuses `only`. If it were dropped, all keys would pass for a bookmark's matches.
+  const only = query.get('only') ?? '';
+  const pathBy = (by: string) => keysPath(slug, { order: by, health: health(), only, ...filter });
   // Any other order would cost a pass over all keys for each page.
   const allMatches = pathBy('newest');
   const found = usePages<Key>(order ? pathBy(order) : allMatches, pageSize);
