@@ -17,7 +17,7 @@ from gateways.istio import Istio
 from gateways.preflights import PREFLIGHT
 from harness.budget import budget
 from harness.client import Client
-from harness.program import ROOT, Child, eventually, free_port
+from harness.program import ROOT, Child, eventually, free_port, path_with_go
 from job_case import Job, JobCase
 
 ODD_TEXT = """It's "$host" {$HOME} {env.HOME} {{ . }} %[src] 9%  `a` \\n\n]=] # ñ 🔑 hostreach"""
@@ -191,6 +191,7 @@ class WithOwnKey(ConnectCase):
         job.click(job.page.get_by_role("link", name="Connect your API").first)
         self.make_own_key(job)
         environment = {"REPO": str(ROOT), "PYTHONPATH": str(LIBRARIES / "python"), "GOPROXY": "off"}
+        environment["PATH"] = path_with_go()
         (self.folder / "node_modules").mkdir()
         (self.folder / "node_modules" / "keyledger").symlink_to(LIBRARIES / "typescript")
         for name in ("TypeScript", "Go", "Python"):

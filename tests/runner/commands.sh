@@ -13,6 +13,7 @@ make_preset() { configure "$1" && build "$1" "$2"; }
 fetch_tools() {
     tools/runtime node && tools/gateways/fetch && tools/python-tools lint && tools/python-tools browser &&
         tools/conda-tools store && tools/python-tools mkdocs && tests/providers/install oidc-provider &&
+        tools/conda-tools oldest-go && tools/conda-tools oldest-node &&
         tools/python-tools client-python && tests/released/library_api --tools
 }
 

@@ -1,6 +1,7 @@
 """Installs client libraries and talks to their drivers. client_cases.py has the protocol."""
 
 import contextlib
+import functools
 import http.client
 import json
 import re
@@ -51,6 +52,13 @@ def repository_of(folder, place):
 def debians(program):
     """On other systems it is the one in PATH."""
     return shutil.which(program, path="/usr/bin") or program
+
+
+@functools.cache
+def oldest(program):
+    """The oldest Go or Node that the libraries support. SKIP_PACKAGES=1 may leave the PATH's."""
+    run(ROOT / "tools" / "conda-tools", f"oldest-{program}")
+    return shutil.which(program, path=ROOT / "build" / f"oldest-{program}" / "bin") or program
 
 
 def code_blocks(readme, language):

@@ -13,7 +13,7 @@ from harness.cases import LedgerCase
 from harness.program import ROOT
 
 from clients import client_cases
-from clients.client_driver import Driver, code_blocks, debians, repository_of, run
+from clients.client_driver import Driver, code_blocks, oldest, repository_of, run
 from clients.client_lease_cases import LeaseCases
 from clients.client_life_cases import LifeCases, ShutdownCases
 from clients.client_stack_cases import StackClientCases
@@ -166,9 +166,7 @@ class GoLife(LifeCases, ShutdownCases, LedgerCase):
     hang_up_cancels = Go.hang_up_cancels
 
 
-class DebiansGo(ShutdownCases, LedgerCase):
-    """Debian 12's Go is the oldest that the library supports."""
-
+class OldestGo(ShutdownCases, LedgerCase):
     adds_applications = Go.adds_applications
     hang_up_cancels = Go.hang_up_cancels
 
@@ -178,13 +176,13 @@ class DebiansGo(ShutdownCases, LedgerCase):
         (scratch / "oldest").mkdir()
         (scratch / "oldest" / "driver.go").write_text(DRIVER.read_text())
         (scratch / "oldest" / "go.mod").write_text(
-            f'module app\ngo 1.19\nrequire {MODULE} v0.0.0\nreplace {MODULE} => "{ROOT / FOLDER}"\n'
+            f'module app\ngo 1.26\nrequire {MODULE} v0.0.0\nreplace {MODULE} => "{ROOT / FOLDER}"\n'
         )
-        go("oldest", "build", "-o", "driver", program=debians("go"))
+        go("oldest", "build", "-o", "driver", program=oldest("go"))
         return [scratch / "oldest" / "driver"]
 
     def test_the_librarys_own_tests_pass(self):
-        self.assertRegex(go("oldest", "test", "-count=1", MODULE, program=debians("go")), r"^ok\s")
+        self.assertRegex(go("oldest", "test", "-count=1", MODULE, program=oldest("go")), r"^ok\s")
 
 
 class GoLeases(LeaseCases, LedgerCase):

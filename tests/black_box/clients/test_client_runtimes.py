@@ -15,7 +15,7 @@ from harness.cases import LedgerCase
 from harness.program import ROOT
 
 from clients.client_batch_cases import WAIT_SECONDS
-from clients.client_driver import Visit, debians, run
+from clients.client_driver import Visit, oldest, run
 from clients.client_life_cases import LifeCases, ShutdownCases, slow_refund
 from clients.client_stack_cases import StackCases, answering
 from clients.typescript_project import PROGRAMS, compiled_project, scratch, set_up_node
@@ -64,12 +64,10 @@ class Runtime:
     hang_up_cancels = True
 
 
-class DebiansNode(Runtime, *CASES, LedgerCase):
-    """Debian 12's Node is the oldest that the library supports."""
-
+class OldestNode(Runtime, *CASES, LedgerCase):
     @classmethod
     def driver_command(cls):
-        return [debians("node"), project() / "driver.mjs", "fetch"]
+        return [oldest("node"), project() / "driver.mjs", "fetch"]
 
 
 class Bun(Runtime, *CASES, LedgerCase):

@@ -6,6 +6,7 @@ Only processes started here are ever signalled, each by its process id.
 
 import atexit
 import contextlib
+import functools
 import os
 import pathlib
 import random
@@ -59,6 +60,13 @@ def runtime(name):
     """The folder of tools/runtime, which fetches Node or Java where the installed one is too old."""
     found = subprocess.check_output([ROOT / "tools" / "runtime", name], text=True)
     return pathlib.Path(found.removesuffix("\n"))
+
+
+@functools.cache
+def path_with_go():
+    """PATH with a Go in front that is new enough for the client library."""
+    home = subprocess.check_output([ROOT / "tools" / "run-go", "env", "GOROOT"], text=True)
+    return f"{home.strip()}/bin:{os.environ['PATH']}"
 
 
 def free_port(count=1):

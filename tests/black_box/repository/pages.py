@@ -40,6 +40,7 @@ from harness.program import (
     environment_of,
     eventually,
     free_port,
+    path_with_go,
     running,
     stop_by_id,
 )
@@ -51,7 +52,7 @@ DEFAULT_PORT = "8470"
 APP_PORT = "8600"
 LIBRARIES = ROOT / "tools" / "clients"
 GO_MODULE = f"""module example
-go 1.19
+go 1.26
 require keyledger.example/keyledger v0.0.0
 replace keyledger.example/keyledger => "{LIBRARIES}/go"
 """
@@ -129,7 +130,7 @@ class Reader:
         (self.directory / "var" / "lib").mkdir(parents=True)
         (self.directory / "tmp").mkdir()
         self.environment = {
-            "PATH": f"{programs}:{os.environ['PATH']}",
+            "PATH": f"{programs}:{path_with_go()}",
             "HOME": str(self.directory),
             "TMPDIR": str(self.directory / "tmp"),  # Go ignores a go.mod in TMPDIR itself
             # Without what it has compiled before, Go takes half a minute.

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	mathrand "math/rand/v2"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -216,25 +217,18 @@ func (c *Client) retry(ctx context.Context, isCheck bool, ask asker) error {
 		if turn+1 < len(order) {
 			continue
 		}
-		if least := withJitter(backoff); wait < least {
-			wait = least
-		}
+		wait = max(wait, withJitter(backoff))
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-time.After(wait):
 		}
-		if backoff *= 2; backoff > time.Second {
-			backoff = time.Second
-		}
+		backoff = min(2*backoff, time.Second)
 	}
 }
 
-// Before Go 1.20, math/rand gives every process the same numbers.
 func withJitter(delay time.Duration) time.Duration {
-	var random [1]byte
-	_, _ = rand.Read(random[:]) // any value will do
-	return time.Duration((0.75 + float64(random[0])/512) * float64(delay))
+	return time.Duration((0.75 + mathrand.Float64()/2) * float64(delay))
 }
 
 func (c *Client) attempt(

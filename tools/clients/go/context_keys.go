@@ -57,7 +57,7 @@ func (k *contextKeys) detach(ctx context.Context) context.Context {
 		return detached
 	}
 	if len(*keys) > contextKeysMax { // the list is incomplete
-		return uncancelled{ctx}
+		return context.WithoutCancel(ctx)
 	}
 	for _, key := range *keys {
 		if value := ctx.Value(key); value != nil {

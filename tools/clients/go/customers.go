@@ -86,7 +86,7 @@ func (c *Client) CreditCustomer(
 func (c *Client) ChargeCustomer(
 	ctx context.Context, workspace, owner string, charge ChargeKey, options ...Option,
 ) (ChargeResult, error) {
-	ctx = uncancelled{ctx}
+	ctx = context.WithoutCancel(ctx)
 	return callCustomer[ChargeResult](ctx, c, "POST", workspace, owner, ":charge", charge, options)
 }
 
@@ -94,7 +94,7 @@ func (c *Client) ChargeCustomer(
 func (c *Client) RefundCustomer(
 	ctx context.Context, workspace, owner string, refund ChargeKey, options ...Option,
 ) (RefundResult, error) {
-	ctx = uncancelled{ctx}
+	ctx = context.WithoutCancel(ctx)
 	return callCustomer[RefundResult](ctx, c, "POST", workspace, owner, ":refund", refund, options)
 }
 

@@ -80,6 +80,12 @@ func (d *deadline) Err() error {
 	return err
 }
 
+// AfterFunc spares package context a goroutine for each derived context. net/http derives one for
+// every request.
+func (d *deadline) AfterFunc(do func()) (stop func() bool) {
+	return context.AfterFunc(d.Context, do)
+}
+
 // Value hides the inner context from package context, which would give that one's error, Canceled,
 // to derived contexts. It needs the inner context only to find the cause of a parent's end.
 func (d *deadline) Value(key any) any {

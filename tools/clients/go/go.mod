@@ -1,3 +1,3 @@
 module keyledger.example/keyledger
 
-go 1.19
+go 1.26

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -205,7 +206,7 @@ func copyHeaders(to http.Header, from map[string]string, isLaterGuard bool) {
 			// It would tell an unknown key from a revoked one, which a workspace may hide.
 		case "Vary", "Access-Control-Expose-Headers":
 			// These are lists, which earlier middleware may have begun.
-			if !isLaterGuard || !contains(to[canonical], value) {
+			if !isLaterGuard || !slices.Contains(to[canonical], value) {
 				to.Add(canonical, value)
 			}
 		default:
@@ -213,15 +214,6 @@ func copyHeaders(to http.Header, from map[string]string, isLaterGuard bool) {
 			to[canonical], values = values[:1:1], values[1:]
 		}
 	}
-}
-
-func contains(list []string, text string) bool {
-	for _, item := range list {
-		if item == text {
-			return true
-		}
-	}
-	return false
 }
 
 func (g *Guard) optionsFor(r *http.Request) VerifyOptions {

@@ -3,7 +3,6 @@ package keyledger
 import (
 	"context"
 	"net/url"
-	"time"
 )
 
 // Patch is a JSON merge patch: it changes the fields that it names, and nil clears one.
@@ -156,20 +155,14 @@ func (c *Client) UpdatePortal(
 	return changed.Portal, err
 }
 
-// uncancelled keeps only the values of a context, as context.WithoutCancel does since Go 1.21.
-type uncancelled struct{ context.Context }
-
-func (uncancelled) Deadline() (time.Time, bool) { return time.Time{}, false }
-func (uncancelled) Done() <-chan struct{}       { return nil }
-func (uncancelled) Err() error                  { return nil }
-
 // Charge takes a cost from the quota for work already done, even below zero. It ignores the
 // cancellation and deadline of ctx, so a client that hangs up still pays. Timeout and Retries
 // limit how long it takes.
 func (c *Client) Charge(
 	ctx context.Context, id string, charge ChargeKey, options ...Option,
 ) (ChargeResult, error) {
-	return call[ChargeResult](uncancelled{ctx}, c, "POST", keyPath(id)+":charge", charge, options)
+	ctx = context.WithoutCancel(ctx)
+	return call[ChargeResult](ctx, c, "POST", keyPath(id)+":charge", charge, options)
 }
 
 // Refund gives back up to refund.Cost used units; Refunded in the result says how many. Like
@@ -177,7 +170,8 @@ func (c *Client) Charge(
 func (c *Client) Refund(
 	ctx context.Context, id string, refund ChargeKey, options ...Option,
 ) (RefundResult, error) {
-	return call[RefundResult](uncancelled{ctx}, c, "POST", keyPath(id)+":refund", refund, options)
+	ctx = context.WithoutCancel(ctx)
+	return call[RefundResult](ctx, c, "POST", keyPath(id)+":refund", refund, options)
 }
 
 // Credit tops up the quota without changing its limit.

@@ -2,6 +2,7 @@ package keyledger
 
 import (
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -35,7 +36,7 @@ func (p *pool) noteSilence(began time.Time, timeout time.Duration) {
 		return
 	}
 	fresh := p.transport.Clone() // with whatever the program has set
-	if fresh.TLSClientConfig == nil || !contains(fresh.TLSClientConfig.NextProtos, "h2") {
+	if fresh.TLSClientConfig == nil || !slices.Contains(fresh.TLSClientConfig.NextProtos, "h2") {
 		return
 	}
 	// The first transport has made itself a TLSClientConfig, which would turn HTTP/2 off in a copy.

@@ -35,7 +35,7 @@ func PaidWithMeters(keyID string, units int64, meters map[string]int64) Option {
 }
 
 // AskForReceipt makes Verify return Verdict.Receipt for RefundCheck, if the check spends units.
-// Older servers give none, and neither does an edge that has never reached a leader.
+// An edge that has never reached a leader gives none.
 func AskForReceipt() Option {
 	return func(h http.Header) { h.Set(receiptHeader, "true") }
 }
@@ -50,7 +50,8 @@ type RefundedCheck struct {
 // It is safe to repeat, and should be repeated after an *Error with the code "check_not_recorded".
 // Like Refund, it ignores the cancellation and deadline of ctx. An attempt gets at least 5 s.
 func (c *Client) RefundCheck(ctx context.Context, receipt string) (RefundedCheck, error) {
-	return c.refundCheck(uncancelled{ctx}, receipt, c.traceparentOf(ctx))
+	ctx = context.WithoutCancel(ctx)
+	return c.refundCheck(ctx, receipt, c.traceparentOf(ctx))
 }
 
 // refundCheck has a copy of the client, whose timeout it may raise.

@@ -1,6 +1,7 @@
 package keyledger
 
 import (
+	"context"
 	"fmt"
 	"log"
 	"net/http"
@@ -48,7 +49,7 @@ type reporter struct {
 func (at guardedRequest) reporter() reporter {
 	r := reporter{guard: at.guard.name(), onError: at.guard.OnError}
 	if r.onError != nil {
-		r.request = at.request.WithContext(uncancelled{at.request.Context()})
+		r.request = at.request.WithContext(context.WithoutCancel(at.request.Context()))
 		r.request.Body = http.NoBody
 	}
 	return r

@@ -119,7 +119,7 @@ func (at guardedRequest) reportPanic(callback string) {
 }
 
 var errNoReceipt = errors.New("keyledger: the check got no receipt: " +
-	"the client has no key of its own, or the server is too old or cut off from its leader")
+	"the client has no key of its own, or the server is cut off from its leader")
 
 // lacksKey is false for the program's own RoundTripper, which might add credentials.
 func (c *Client) lacksKey() bool {

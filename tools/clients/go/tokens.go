@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -128,7 +129,7 @@ func (p tokenPlaces) withQuery(found string, address *url.URL) string {
 		var pair string
 		pair, rest, _ = strings.Cut(rest, "&")
 		name, value, _ := strings.Cut(pair, "=")
-		if name, err := url.PathUnescape(name); err != nil || !contains(p.queries, name) {
+		if name, err := url.PathUnescape(name); err != nil || !slices.Contains(p.queries, name) {
 			continue
 		}
 		token, err := url.PathUnescape(value)

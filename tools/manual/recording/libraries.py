@@ -23,7 +23,7 @@ from recording.stand_ins import listening
 SNIPPETS = Path(__file__).parent.parent / "api_examples/snippets"
 GO_MODULE = """module snippets
 
-go 1.19
+go 1.26
 
 require keyledger.example/keyledger v0.0.0
 

@@ -50,7 +50,7 @@ class Refund:
         else:
             self.reports.add(
                 "the check gave no receipt: the client has no key of its own, "
-                "or the server is too old or cut off"
+                "or the server is cut off"
             )
 
     def attempt(self) -> bool:

@@ -89,8 +89,7 @@ function sourceOf(value) {
 	return typeof value === "function" ? Function.prototype.toString.call(value) : "";
 }
 export function uniqueId() {
-	const parts = () => [Date.now(), Math.random(), Math.random()].map((part) => part.toString(36));
-	return globalThis.crypto?.randomUUID?.() ?? parts().join("-");
+	return crypto.randomUUID?.() ?? crypto.getRandomValues(new Uint32Array(4)).join("-");
 }
 export function isBrowser() {
 	const { process } = globalThis;

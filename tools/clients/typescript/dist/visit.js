@@ -1,7 +1,7 @@
 import { refund } from "./refund-queue.js";
 import { notePending } from "./refund-wait.js";
 import { isPaid } from "./transport.js";
-const NO_RECEIPT = "the check gave no receipt: the client has no key of its own, or the node is too old or cut off";
+const NO_RECEIPT = "the check gave no receipt: the client has no key of its own, or the node is cut off";
 export class Visit {
 	owner;
 	isWatched = false;

@@ -101,7 +101,7 @@ export function isStockFetch(send: unknown): boolean {
   return isStockDispatch(agent.dispatch) && isPlainAgent(agent);
 }
 
-// Tracers watch Node's fetch through these. Before Node 20.16, only an import could tell.
+// Tracers watch Node's fetch through these.
 const TRACERS_CHANNELS = ["request:create", "request:headers", "client:sendHeaders"]
   .map((name) => `undici:${name}`);
 
@@ -153,10 +153,9 @@ function sourceOf(value: unknown): string {
   return typeof value === "function" ? Function.prototype.toString.call(value) : "";
 }
 
-// Node 18 has no global crypto. An idempotency key must be unique, but needn't be secret.
+// A page without TLS has no randomUUID, and neither has an old jsdom.
 export function uniqueId(): string {
-  const parts = () => [Date.now(), Math.random(), Math.random()].map((part) => part.toString(36));
-  return globalThis.crypto?.randomUUID?.() ?? parts().join("-");
+  return crypto.randomUUID?.() ?? crypto.getRandomValues(new Uint32Array(4)).join("-");
 }
 
 /** A server may imitate a page's globals, as with jsdom. */

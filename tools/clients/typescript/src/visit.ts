@@ -16,7 +16,7 @@ export interface Payment extends Paid {
 type Failed = (cause: unknown) => void;
 
 const NO_RECEIPT =
-  "the check gave no receipt: the client has no key of its own, or the node is too old or cut off";
+  "the check gave no receipt: the client has no key of its own, or the node is cut off";
 
 export class Visit {
   /** The Node response, or the guard that began the visit. Either tells a reused request apart. */
