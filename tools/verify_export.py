@@ -2897,20 +2897,6 @@ class Server:
             time.sleep(min(int(wait), 60) if wait.isdecimal() else 1)
         raise Unavailable(f"the server answered {response.status}: {body[:500].decode(errors='replace')!r}")
 
-    def add_date(self, page: dict) -> None:
-        """Servers up to 0.3.0 send no `datedBy`. It is verified with the rest of the page."""
-        anchor = member(page, "anchor", dict) if "page" in page else page
-        seal = member(anchor, "seal", dict)
-        seq, size = member(seal, "atSeq", int) + 1, member(page, "size", int)
-        if "datedBy" in seal or "range" in anchor or seal.get("seq") == seq:
-            return
-        with contextlib.suppress(Unavailable):  # the key's own events may be recent enough
-            entry = base64.b64encode(self.get(f"/v1/ledger/entries/{seq}")[1]).decode()
-            _, body = self.get(f"/v1/ledger/proofs/inclusion?seq={seq}&size={size}")
-            with decoded(io.BytesIO(body)) as text:
-                hashes = member(next(documents_in(text), None), "hashes", list)
-            seal["datedBy"] = {"seq": seq, "entry": entry, "hashes": hashes}
-
     def pages(self, demands, limit):
         always = {"proof": "true"} | ({} if limit is None else {"limit": limit})
         ends = demands.period.ends() if demands.period else {}
@@ -2922,8 +2908,6 @@ class Server:
             _, body = self.get(target, query.get("covers"))
             with decoded(io.BytesIO(body)) as text:
                 page = next(documents_in(text), None)
-            if demands.max_age is not None and "cursor" not in query and isinstance(page, dict):
-                self.add_date(page)
             yield page
             if "cursor" not in query:
                 anchor = page["anchor"] if "page" in page else page

@@ -48,7 +48,7 @@ install(FILES ${made}/completion.zsh
 install(FILES ${made}/completion.fish
     DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d RENAME keyledger.fish)
 
-install(FILES keyledger.toml ../verify_export.py ../verify_key_proof.py
+install(FILES keyledger.toml ../verify_export.py
     DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(FILES ../../LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
 

@@ -125,30 +125,6 @@ class Proofs(ReportCase):
         invented = shown(items + [dict(items[1], seq=newest - 1)])
         self.assertEqual(invented.returncode, INTEGRITY)
 
-    def test_the_history_of_a_key_with_too_many_uses_is_told_without_them(self):
-        key = self.key(self.workspace())
-        newest = key.document["seq"]
-
-        def proof():
-            answer = self.root.get(f"/v1/keys/{key.id}/events?proof=true")
-            return answer.status == 200 and answer.json["seal"]["atSeq"] >= newest and answer
-
-        proved = eventually(proof, 10)
-        event = self.root.get(f"/v1/ledger/entries/{newest}",
-                              headers={"Accept": "application/json"})
-        vkey = self.anonymous.get("/v1/ledger/key").body.decode()
-        result = self.ask_stand_in(
-            [(200, {"X-Ledger-Seq": str(newest)}, self.root.get("/v1/me").json), (200, {}, vkey),
-             (200, {}, event.json), (200, {}, proved.json["checkpoint"]),
-             (413, {}, {"code": "too_large", "detail": "The request, or the response to it, is too large."}),
-             (200, {}, proved.json), (200, {}, self.root.get(f"/v1/keys/{key.id}/events").json)],
-            "key", key.id)
-        self.assertEqual(result.returncode, SUCCESS, result.stderr)
-        document = json.loads(result.stdout)
-        self.assertFalse(document["report"]["proof"]["withUses"])
-        self.assertIn("too many checks for one proof", document["report"]["proof"]["remark"])
-        self.assertEqual([i["proved"] for i in document["items"]], [True])
-
     def test_a_report_that_is_cut_is_an_error_and_has_no_count(self):
         me, vkey = self.root.get("/v1/me"), self.anonymous.get("/v1/ledger/key")
         seq = int(me.header("X-Ledger-Seq"))

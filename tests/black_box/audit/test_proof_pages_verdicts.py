@@ -8,7 +8,6 @@ import io
 import itertools
 import json
 import subprocess
-import sys
 import tracemalloc
 import unittest
 from http.client import HTTPConnection
@@ -18,7 +17,7 @@ from harness.cases import LedgerCase
 from harness.program import run_program
 from harness.terminal import SUCCESS, USAGE
 
-from audit.auditor import INTEGRITY, SCRIPT, verify_export
+from audit.auditor import INTEGRITY, verify_export
 from audit.mixed_pages import CheckedKey, as_file, mix_ups, relinked
 from audit.savings import savings_of
 
@@ -68,16 +67,13 @@ class PagedProofs(LedgerCase):
         cls.since, cls.until = cls.checked.times[3], cls.checked.times[6]
         cls.ranged = cls.checked.pages(f"uses=true&since={cls.since}&until={cls.until}", limit=1)
 
-    def expect_verdict(self, pages, code, words="", arguments=(), by_both_names=False):
+    def expect_verdict(self, pages, code, words="", arguments=()):
         self.file.write_bytes(pages if isinstance(pages, bytes) else as_file(pages).encode())
         arguments = ("--key", self.vkey, *arguments)
         results = [
             run_program("audit", "verify", "--file", self.file, *arguments),
             call_script(*arguments, self.file),
         ]
-        if by_both_names:
-            script = SCRIPT.with_name("verify_key_proof.py")
-            results.append(run_program(script, *arguments, self.file, binary=sys.executable))
         for result in results:
             self.assertEqual(result.returncode, code, result)
             self.assertEqual(result.stdout.startswith("verified"), code == SUCCESS, result)
@@ -86,10 +82,10 @@ class PagedProofs(LedgerCase):
 
     def test_each_mix_up_of_pages_is_rejected_with_its_cause(self):
         whole = relinked(self.checked.pages())
-        self.expect_verdict(whole, SUCCESS, "exactly 8 events", by_both_names=True)
+        self.expect_verdict(whole, SUCCESS, "exactly 8 events")
         for name, pages in mix_ups(self.checked, self.other).items():
             with self.subTest(name):
-                self.expect_verdict(pages, INTEGRITY, CAUSES[name], by_both_names=True)
+                self.expect_verdict(pages, INTEGRITY, CAUSES[name])
 
     def test_pages_verify_however_they_were_saved(self):
         pages = self.checked.pages()

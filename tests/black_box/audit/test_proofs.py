@@ -8,7 +8,6 @@ from harness.program import ROOT, eventually, in_threads
 
 sys.path.insert(0, str(ROOT / "tools"))
 import verify_export as verifier  # noqa: E402
-import verify_key_proof  # noqa: E402
 
 IMMUTABLE = "max-age=31536000, immutable"
 
@@ -105,7 +104,7 @@ class Proofs(LedgerCase):
                 self.assertEqual(proof["size"], size)
                 leaf = verifier.leaf_hash(entry)
                 self.assertEqual(base64.b64decode(proof["leafHash"]), leaf)
-                led_to = verify_key_proof.root_by_inclusion(seq, size, leaf, decoded(proof["hashes"]))
+                led_to = verifier.root_by_inclusion(seq, size, leaf, decoded(proof["hashes"]))
                 self.assertEqual(led_to, root)
                 self.assertIn(IMMUTABLE, answer.header("Cache-Control"))
 
@@ -139,7 +138,7 @@ class Proofs(LedgerCase):
         tree = verifier.Tree()
         for i in range(seq + 1):
             tree.add(verifier.leaf_hash(self.entry(i)))
-        led_to = verify_key_proof.root_by_inclusion(
+        led_to = verifier.root_by_inclusion(
             seq, seq + 1, base64.b64decode(proof["leafHash"]), decoded(proof["hashes"])
         )
         self.assertEqual(led_to, tree.root())
@@ -161,14 +160,14 @@ class Proofs(LedgerCase):
         answer = eventually(receipt, 5, "a receipt")
         text = answer.body.decode()
         self.assertTrue(text.startswith("c2sp.org/tlog-proof@v1\nextra "))
-        self.assertIn(f"event {seq} ", verify_key_proof.verify_receipt(text, [self.vkey]))
+        self.assertIn(f"event {seq} ", verifier.verify_receipt(text, [self.vkey]))
         for changed in (
             text.replace(f"index {seq}", f"index {seq - 1}"),
             text.replace("extra S0wA", "extra S0wB"),
             text.replace("extra ", "other "),
         ):
             with self.assertRaises((verifier.Wrong, ValueError)):
-                verify_key_proof.verify_receipt(changed, [self.vkey])
+                verifier.verify_receipt(changed, [self.vkey])
 
     def test_tiles_hold_the_hashes_and_bundles_the_entries(self):
         size, root = self.covered(self.newest)
