@@ -25,7 +25,7 @@ POLL_SECONDS = 0.05
 UNAVAILABLE = 7
 # Commands that succeed only if the server can read the system's time zones.
 CALENDAR_QUOTA = (
-    "workspaces create --slug zones --name Zones --prefix zo --environment live",
+    "workspaces create zones --name Zones --prefix zo --environment live",
     "keys create --workspace zones --environment live --name monthly --scopes leads:read"
     " --quota 10/month --time-zone Asia/Calcutta",
 )

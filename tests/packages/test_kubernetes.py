@@ -121,7 +121,7 @@ class Kubernetes(unittest.TestCase):
         archive = package("-linux-*.tar.gz")
         subprocess.run(["tar", "-xzf", archive, "-C", program, "--strip-components=1"], check=True)
         self.run_there(
-            "program/bin/keyledger token new >root.key;"
+            "program/bin/keyledger tokens generate >root.key;"
             "kubectl create secret generic keyledger-root-key --from-file=root.key"
         )
         self.run_there(f"helm upgrade --install keys {CHART}; {ROLLED_OUT}")

@@ -180,9 +180,9 @@ class Changes(ApplyCase):
         self.assertEqual(self.one("webhooks", "rotate", first)["name"], "a")
         self.cli(*create, "--name", "a", status=CONFLICT)
         self.cli(*create, "--name", "../a", status=USAGE)
-        self.cli("webhooks", "change", second, "--name", "a", status=CONFLICT)
-        self.assertNotIn("name", self.one("webhooks", "change", first, "--name", ""))
-        self.assertEqual(self.one("webhooks", "change", second, "--name", "a")["name"], "a")
+        self.cli("webhooks", "update", second, "--name", "a", status=CONFLICT)
+        self.assertNotIn("name", self.one("webhooks", "update", first, "--name", ""))
+        self.assertEqual(self.one("webhooks", "update", second, "--name", "a")["name"], "a")
 
     def test_only_writers_compare_and_only_mismatches_are_limited(self):
         self.apply(self.everything)

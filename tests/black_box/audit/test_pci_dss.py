@@ -78,8 +78,12 @@ class Requirement(TerminalCase):
         self.problem(client.post(f"/v1/keys/{key.id}:revoke", {}), 403)
         card = {"kind": "card", "id": "7"}
         self.verify(key.token, scopes=["cards:read"], ip=CLIENT, resource=card)
-        (request,) = eventually(lambda: self.many("events", "--refused", "--actor", admin.id))
-        (check,) = eventually(lambda: self.many("events", "--type", "KeysUsed", "--key", key.id))
+        (request,) = eventually(
+            lambda: self.many("events", "list", "--refused", "--actor", admin.id)
+        )
+        (check,) = eventually(
+            lambda: self.many("events", "list", "--type", "KeysUsed", "--key", key.id)
+        )
         rows = check["data"]["rows"]
         rows[:] = [row for row in rows if row["keyId"] == key.id]
         found = {

@@ -45,7 +45,9 @@ class Records(SiemCase):
         self.assertEqual(found("--address", "127.0.1.0/24"), both)
         self.assertEqual(found("--actor", key.id, "--refused"), both[1:])
         self.assertEqual(found("--actor", key.id, "--until", key.document["createdAt"]), [])
-        self.assertEqual(self.many("events", "--refused", "--address", "127.0.1.0/24"), [refusal])
+        self.assertEqual(
+            self.many("events", "list", "--refused", "--address", "127.0.1.0/24"), [refusal]
+        )
         served = self.expect(self.root.get("/v1/reports/requests?address=127.0.1.2&refused=true"))
         self.assertEqual([item["seq"] for item in served["items"]], [refusal["seq"]])
         self.assertNotIn("remark", served["report"])
@@ -171,7 +173,7 @@ class OneFlush(TerminalCase):
             self.code(key.token, ip=address)
             ask_for_token(self.server.client(source=address), key, client_id="another")
         self.restart()
-        table = self.cli("events", "--address", "127.0.5.0/24", "-o", "table").stdout
+        table = self.cli("events", "list", "--address", "127.0.5.0/24", "-o", "table").stdout
         for address, key in keys.items():
             self.assertIn(f"; {key.id} at {address}: valid 1", table)
             self.assertIn(f" key/{key.id} ", table)

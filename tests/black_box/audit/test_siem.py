@@ -72,7 +72,7 @@ class Contents(SiemCase, BackupCase):
             offline = self.many("audit", "export", "--data", data, "--format", form)[:count]
             query = f"format={form}&limit={count}"
             self.assertEqual(self.events(query), offline)
-            self.assertEqual(self.many("events", "-o", form, "--limit", count), offline)
+            self.assertEqual(self.many("events", "list", "-o", form, "--limit", count), offline)
             for accept in ("application/x-ndjson", "text/event-stream"):
                 body = self.root.get(f"/v1/events?{query}", headers={"Accept": accept}).body
                 lines = [line.removeprefix(b"data: ") for line in body.splitlines()]
@@ -128,7 +128,9 @@ class Contents(SiemCase, BackupCase):
         self.act(key.id, "revoke", {"reason": "ann.reason"})
         full, redacted = json.dumps(self.forwarded("--personal")), json.dumps(self.forwarded())
         for form in ("ndjson", "cloudevents"):
-            redacted += self.cli("events", "--key", key.id, "--no-personal", "-o", form).stdout
+            redacted += self.cli(
+                "events", "list", "--key", key.id, "--no-personal", "-o", form
+            ).stdout
         names = ("ann.name", "ann.owner", "ann.mail", "ann.id", "ann.reason", "bob.owner")
         for value in (*names, origin, "192.0.2.7", "192.0.2.8", "198.51.100.9", "127.0.0.1"):
             self.assertIn(value, full)
@@ -359,8 +361,8 @@ class Delivery(SiemCase):
         forwarder.start("--otlp", collector.origin + "?a").exits(USAGE, "--otlp")
         forwarder.start("--state", forwarder.state / "a").exits(ERROR, "can't be written")
         early = Follower(self, self.server, "--workspace", self.home, *forwarder.arguments)
-        early.start().exits(USAGE, "after both words")
-        Follower(self, self.server).start().exits(USAGE, "needs --follow")
+        early.start().exits(USAGE, "unknown argument --workspace")
+        Follower(self, self.server, "list").start().exits(USAGE, "needs --follow")
         for text in ("", '{"next": 5, "detailsFrom": 0}'):
             forwarder.state.write_text(text)
             forwarder.start().exits(ERROR, "not a state file")
@@ -370,7 +372,7 @@ class Delivery(SiemCase):
         reader = self.admin(["events:read"])
         forwarder, _ = self.forwarder(token=reader.token)
         forwarder.start().passes(self.first)
-        self.cli("events", "--follow", "--state", forwarder.state, status=CONFLICT)
+        self.cli("events", "list", "--follow", "--state", forwarder.state, status=CONFLICT)
         self.act(reader.id, "revoke")
         forwarder.exits(NOT_AUTHORISED)
 
@@ -378,7 +380,7 @@ class Delivery(SiemCase):
         for form, member in (("ocsf", "unmapped"), ("cloudevents", "data")):
             made, printed = [self.change()], []
             only = ("--type", "WorkspaceChanged", "--from", made[0])
-            follower = Follower(self, self.server, "--follow", "-o", form, *only)
+            follower = Follower(self, self.server, "list", "--follow", "-o", form, *only)
             for _ in range(2):
                 made.append(self.change())
                 follower.start().passes(made[-1]).stop()

@@ -286,7 +286,7 @@ class Commands(ApplyCase):
     def test_commands_inspect_explain_and_report_a_token(self):
         key = self.key(self.workspace(**DERIVING), scopes=["leads:*"])
         token = derive(self.anonymous, key, scope="leads:read")
-        shown = self.one("token", "inspect", "--output", "json", text_in=token + "\r\n")
+        shown = self.one("tokens", "inspect", "--output", "json", text_in=token + "\r\n")
         self.assertEqual((shown["keyId"], shown["scope"]), (key.id, "leads:read"))
         for flags, expected in (
             (["--scopes", "leads:read"], []),

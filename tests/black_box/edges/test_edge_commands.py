@@ -29,9 +29,9 @@ class Commands(CommandCase):
     def test_the_commands_for_leaks_name_the_group_of_a_token(self):
         group, file = self.group(self.slug), self.server.directory / "leaked.env"
         file.write_text(f"TOKEN={group.token}\n")
-        self.assertIn("edge group", run_program("token", "inspect", text_in=group.token).stdout)
+        self.assertIn("edge group", run_program("tokens", "inspect", text_in=group.token).stdout)
         for command in ("tokens find --file", "leaks report --yes", "tokens revoke --yes --file"):
-            self.assertIn(f"rotate-token {group.id}", self.cli(*command.split(), file).stderr)
+            self.assertIn(f"edge-groups rotate {group.id}", self.cli(*command.split(), file).stderr)
         file.write_text(f"the token is {group.token[:20]}****\n")
         self.assertIn("edge group", self.cli("leaks", "report", file, "--yes", status=ERROR).stderr)
 
@@ -53,26 +53,26 @@ class Commands(CommandCase):
             self.assertIn(b"?wait=false ", link.sent, command)
 
     def test_a_group_is_managed_by_its_name(self):
-        create = ("edges", "create-group", "us", "--workspaces", self.slug, "--disclose", "owner")
+        create = ("edge-groups", "create", "us", "--workspaces", self.slug, "--disclose", "owner")
         made = self.one(*create, "--idempotency-key", "once")
         self.assertEqual((made["workspaces"], made["disclose"]), ([self.slug], ["owner"]))
         repeated = self.cli(*create, "--idempotency-key", "once", "--quiet", status=ERROR)
         self.assertEqual(repeated.stdout, "")
-        self.assertIn(f"rotate-token {made['id']}", repeated.stderr)
-        change = ("edges", "change-group", "us", "--name", "eu", "--disclose", "")
+        self.assertIn(f"edge-groups rotate {made['id']}", repeated.stderr)
+        change = ("edge-groups", "update", "us", "--name", "eu", "--disclose", "")
         self.cli(*change, "--if-match", "99", status=CONFLICT)
         self.assertEqual(self.one(*change)["disclose"], [])
-        self.assertRegex(self.cli("edges", "groups", "-o", "table").stdout, r"eg_\w+ +eu +0 ")
+        self.assertRegex(self.cli("edge-groups", "list", "-o", "table").stdout, r"eg_\w+ +eu +0 ")
 
-        token = self.cli("edges", "rotate-token", "eu", "--quiet").stdout.strip()
+        token = self.cli("edge-groups", "rotate", "eu", "--quiet").stdout.strip()
         self.assertNotEqual(token, made["token"])
         key = self.cli("edges", "key").stdout.strip()
         self.edge(Group(made["id"], "eu", token, key)).stop()
 
-        self.cli("edges", "remove-group", "eu", status=USAGE)
-        self.assertTrue(self.one("edges", "remove-group", "eu", "--yes")["removed"])
+        self.cli("edge-groups", "delete", "eu", status=USAGE)
+        self.assertTrue(self.one("edge-groups", "delete", "eu", "--yes")["removed"])
         for gone in ("eu", made["id"]):
-            self.cli("edges", "remove-group", gone, "--yes", status=NOT_FOUND)
+            self.cli("edge-groups", "delete", gone, "--yes", status=NOT_FOUND)
 
     def test_a_wrong_filter_is_an_error_and_not_an_empty_list(self):
         self.cli("edges", "list", "--state", "dead", status=USAGE)
@@ -84,7 +84,7 @@ class Commands(CommandCase):
         edge = self.new_edge(group, upstreams=[self.server, f"http://127.0.0.1:{free_port()}"])
         flags = ("--data", edge.data, *upstream_flags(edge))
         self.assertRegex(self.doctor(*flags), "ok +upstream .* accepts the token\nwarn +upstream")
-        self.cli("edges", "rotate-token", group.id, "--grace", "0s")
+        self.cli("edge-groups", "rotate", group.id, "--grace", "0s")
         said = self.doctor(*flags)
         self.assertRegex(said, "fail +upstream .* refuses the group's token")
         self.assertNotIn(group.token, said)

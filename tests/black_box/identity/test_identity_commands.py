@@ -22,7 +22,7 @@ class Administration(IdentityCommandCase):
         return run_program("doctor", *flags, environment=self.variables | variables).stdout
 
     def test_a_shown_document_can_be_edited_and_set_once(self):
-        edited = self.user("identity", "show").replace("Acme", "Other")
+        edited = self.user("identity", "get").replace("Acme", "Other")
         self.user("identity", "set", "-", "--reason", "renamed", text_in=edited)
         self.user("identity", "set", "-", text_in=edited.replace("Other", "X"), status=CONFLICT)
         for text, cause in (
@@ -31,8 +31,8 @@ class Administration(IdentityCommandCase):
             ("sso: null\nissuer: x", "-:2: issuer"),
         ):
             self.assertIn(cause, self.user("identity", "set", "-", text_in=text, status=USAGE))
-        self.assertEqual(self.one("identity", "show")["sso"]["label"], "Other")
-        events = self.user("events", "--type", "IdentitySet", "-o", "table")
+        self.assertEqual(self.one("identity", "get")["sso"]["label"], "Other")
+        events = self.user("events", "list", "--type", "IdentitySet", "-o", "table")
         self.assertRegex(events, f"renamed +single sign-on with {self.provider.issuer}")
 
     def test_an_invitation_becomes_a_person(self):
@@ -75,7 +75,7 @@ class Administration(IdentityCommandCase):
         wrong = {"identity": self.provider.document(self.url, [rule])}
         self.assertIn("sso.roles[0].workspace", self.apply(wrong, status=USAGE))
         self.apply({"identity": {}}, "--yes")
-        self.assertIsNone(self.one("identity", "show")["sso"])
+        self.assertIsNone(self.one("identity", "get")["sso"])
 
     def test_apply_finishes_before_it_ends_its_own_session(self):
         group = {"name": "old", "workspaces": [self.workspace()]}

@@ -223,7 +223,7 @@ class AfterARestore(BlockCase):
             self.erase(owner=one, keys="keep")["keptBlocks"] for one in (self.email, later)
         )
         erasures.write_text(self.cli("erasures", "list", "--for-restore").stdout)
-        export.write_text(self.cli("events", "-o", "ndjson").stdout)
+        export.write_text(self.cli("events", "list", "-o", "ndjson").stdout)
         flags = ("--erasures", erasures, "--log-key", self.server.data / "log.key")
         self.cli("restore", "--from", backup, "--data", restored.data, *flags)
         self.cli("audit", "rotate-key", "--data", restored.data)

@@ -20,7 +20,7 @@ class Login(IdentityCommandCase):
         self.assertEqual((me["kind"], me["name"], me["source"]), ("person", "Ada", "login"))
         key = self.key(self.workspace())
         self.user("keys", "suspend", key.id)
-        for command in (("keys", "events", key.id), ("events", "--actor", me["id"])):
+        for command in (("keys", "events", key.id), ("events", "list", "--actor", me["id"])):
             table = self.user(*command, "-o", "table")
             self.assertRegex(table, rf"KeySuspended .*person/{me['id']} \(Ada\)")
         self.assertIn("Signed out", self.user("logout", KEYLEDGER_TOKEN=self.server.root_token))
@@ -86,7 +86,7 @@ class Login(IdentityCommandCase):
         self.whoami(KEYLEDGER_URL=self.url + "/")
         link = self.user("console")
         self.variables["KEYLEDGER_URL"] = self.provider.origin
-        self.assertIn("older version", self.user("login", status=NOT_FOUND))
+        self.assertIn("no /v1/sso", self.user("login", status=NOT_FOUND))
         self.mock("/v1/sso", lambda _: (200, {"enabled": True}))
         self.assertIn("link is not for", self.user("login", text_in=link, status=USAGE))
         asked = self.mock("/v1/me", lambda _: (401, {}))

@@ -117,7 +117,7 @@ class AfterARestore(PeopleCase):
         _, newcomer = self.sign_in()
         self.act(newcomer, "revoke")
         self.configure(require={"email_verified": True})
-        export.write_text(self.cli("events", "-o", "ndjson").stdout)
+        export.write_text(self.cli("events", "list", "-o", "ndjson").stdout)
         log_key = self.server.data / "log.key"
         self.cli("restore", "--from", backup, "--data", restored.data, "--log-key", log_key)
         restored.start()

@@ -89,7 +89,7 @@ class Workloads(IdentityCommandCase):
         self.assertNotIn(b"kl_admin", file.read_bytes())
         asked = self.mock("/v1/me", lambda _: (401, {}))
         output = self.user("whoami", "--url", self.provider.origin, status=NOT_AUTHORISED)
-        self.assertIn("older version", output)
+        self.assertIn("no /v1/token", output)
         self.assertEqual(asked, [])
         self.write_token(sub="fork")
         self.assertIn("claim_mismatch", self.user("whoami", status=NOT_AUTHORISED))
@@ -131,7 +131,7 @@ class Workloads(IdentityCommandCase):
     def test_following_events_outlasts_the_session_and_the_first_token(self):
         slug = self.workspace()
         flags = ["--follow", "--from", "0", "--workspace", slug, "--type", "KeyCreated"]
-        child = Child(["events", *flags], self.home / "log", self.variables)
+        child = Child(["events", "list", *flags], self.home / "log", self.variables)
         self.addCleanup(child.end)
         self.assertTrue(child.wait_for_line(re.compile(self.key(slug).id), 30))
         self.write_token(exp=int(self.clock.now()) + 7200)

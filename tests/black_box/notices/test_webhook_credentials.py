@@ -89,7 +89,7 @@ class Credentials(WebhookCase, TerminalCase):
 
     def test_the_command_line_reads_them_from_files(self):
         webhook = self.webhook()
-        change = ("webhooks", "change", webhook["id"])
+        change = ("webhooks", "update", webhook["id"])
         path = self.server.directory / "headers.txt"
         path.write_bytes("X-One : a: b\r\n\r\nX-Two:2".encode("utf-16"))
         self.cli(*change, "--headers-file", path, "--basic-auth-file", "-", text_in="ana:sé:same\n")

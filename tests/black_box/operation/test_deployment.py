@@ -135,7 +135,7 @@ class GivenRootKey(unittest.TestCase):
         return run_program("init", "--data", self.data, "--root-key-from", self.file, *more)
 
     def test_a_ledger_is_made_with_a_key_that_was_there_before(self):
-        made = run_program("token", "new")
+        made = run_program("tokens", "generate")
         self.file.write_text(made.stdout)
         asked = self.init()
         self.assertEqual((asked.returncode, asked.stdout), (SUCCESS, ""), asked.stderr)

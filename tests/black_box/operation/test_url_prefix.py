@@ -33,7 +33,7 @@ class UrlPrefix(EdgeCase):
         url = self.publish(self.server)
         for end in ("/v1", "/console/", "?a=b", "#a", " a", "\r\nA: b"):
             self.assertIn("[/PREFIX]", self.cli(url + end, "workspaces", "list", status=2))
-        said = self.cli(url, "webhooks", "change", "wh_01J00000000000000000000000", status=2)
+        said = self.cli(url, "webhooks", "update", "wh_01J00000000000000000000000", status=2)
         self.assertIn("--to the receiver", said)
 
     def test_an_edge_follows_the_ledger(self):

@@ -23,12 +23,12 @@ class Rule(TerminalCase):
         rule = json.loads(said.stdout)
         self.assertEqual((rule["details"], rule["archive"]), ("30d", "optional"))
         self.assertIn("usage by hour will reach back only 30d", said.stderr)
-        self.assertEqual(self.one("retention", "show")["revision"], rule["revision"])
-        shown = self.cli("retention", "show", "-o", "table").stdout
+        self.assertEqual(self.one("retention", "get")["revision"], rule["revision"])
+        shown = self.cli("retention", "get", "-o", "table").stdout
         self.assertRegex(shown, r"details of checks +kept for 30d\n")
         self.cli("retention", "set", "--archive", "required")
         self.cli("retention", "set", "--details", "forever", "--reason", "case 17")
-        rule = self.one("retention", "show")
+        rule = self.one("retention", "get")
         self.assertEqual((rule["details"], rule["archive"]), (None, "required"))
         stated = self.expect(self.root.get("/v1/events?type=RetentionSet"))["items"]
         self.assertEqual([event["reason"] for event in stated[-3:]], ["policy", None, "case 17"])
@@ -167,7 +167,7 @@ class RemovedDetails(BackupCase, TerminalCase, MovedClockCase):
         self.assertEqual(self.removed["until"] % 256, 0)
         self.assertGreater(self.removed["until"], self.use)
         self.assertLess(rule["summary"]["seq"], rule["removed"]["details"]["seq"])
-        shown = self.cli("retention", "show", "-o", "table").stdout
+        shown = self.cli("retention", "get", "-o", "table").stdout
         self.assertIn("kept for 1d; removed before " + self.removed["before"][:10], shown)
         self.assertIn(
             "\nkeyledger_summary_mismatch 0\n", self.anonymous.get("/metrics").body.decode()
@@ -222,9 +222,9 @@ class RemovedDetails(BackupCase, TerminalCase, MovedClockCase):
         self.assertNotIn(b'"EventRemoved"', lines.body)
         changes = self.root.get("/v1/events?type=KeyCreated,KeyRevoked")
         self.assertIsNone(changes.header("X-Ledger-Details-From"))
-        said = self.cli("events", "--limit", "5")
+        said = self.cli("events", "list", "--limit", "5")
         self.assertIn("were removed by the retention rule", said.stderr)
-        self.assertEqual(self.cli("events", "--limit", "5", "--order", "newest").stderr, "")
+        self.assertEqual(self.cli("events", "list", "--limit", "5", "--order", "newest").stderr, "")
 
     def test_a_key_keeps_its_history_and_its_numbers(self):
         self.assertEqual(self.life(self.key_.id), ["KeyCreated"])

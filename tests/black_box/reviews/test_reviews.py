@@ -168,14 +168,14 @@ class Reviews(ReviewSteps, TerminalCase):
     def test_the_command_line_reviews_more_keys_than_a_request_takes(self):
         self.import_keys(self.home, 503)
         flags = ("--workspace", self.home, "--name", "Q1", "--due-at", "+14d", "--quiet")
-        review = self.cli("reviews", "open", *flags).stdout.strip()
+        review = self.cli("reviews", "create", *flags).stdout.strip()
         doomed, changed, *rest = (one["keyId"] for one in self.many("reviews", "items", review))
         self.act(changed, "suspend")
         decide = ("reviews", "decide", review, "--keep", "\r\n".join(rest), "--revoke", doomed)
         stale = self.cli(*decide, "--keep", changed, "--yes", token=self.ada_token, status=5)
         self.assertIn(f"{changed}@2", stale.stderr)
         self.assertIn("--yes", self.cli(*decide, token=self.ada_token, status=2).stderr)
-        self.assertEqual(self.one("reviews", "show", review)["counts"]["pending"], 503)
+        self.assertEqual(self.one("reviews", "get", review)["counts"]["pending"], 503)
         self.cli(*decide, "--keep", f"{changed}@2", "--yes", token=self.ada_token)
         self.cli("reviews", "sign", review, "--yes", token=self.ada_token)
         listed = self.cli("reviews", "list", "--workspace", self.home, "-o", "table").stdout

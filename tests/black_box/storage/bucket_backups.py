@@ -42,7 +42,7 @@ class BucketBackups:
         return child
 
     def listed(self):
-        return json.loads(self.run("backup", "list", "--from", self.bucket.url, "-o", "json"))
+        return json.loads(self.run("backups", "list", "--from", self.bucket.url, "-o", "json"))
 
     def restore(self, data, *flags, status=0):
         source = ["--from", self.bucket.url, "--identity", self.identity]

@@ -74,7 +74,7 @@ class Roles(TerminalCase):
             "AWS_MAX_ATTEMPTS": "2",
         }
         result = self.cli(
-            "backup", "list", "--from", "s3://b/p", status=status, environment=environment
+            "backups", "list", "--from", "s3://b/p", status=status, environment=environment
         )
         for secret in ("hunter2", TOKEN[:20]):
             self.assertNotIn(secret, result.stdout + result.stderr)

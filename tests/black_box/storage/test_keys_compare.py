@@ -68,7 +68,7 @@ class KeysCompare(MovedClockCase):
         self.command("backup", "--to", self.restored.directory / "backup")
 
     def restore(self) -> None:
-        self.export.write_text(self.command("events", "-o", "ndjson").stdout)
+        self.export.write_text(self.command("events", "list", "-o", "ndjson").stdout)
         backup, log_key = self.restored.directory / "backup", self.server.data / "log.key"
         self.command(
             "restore", "--from", backup, "--data", self.restored.data, "--log-key", log_key

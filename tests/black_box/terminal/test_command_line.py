@@ -73,22 +73,22 @@ class CommandLine(unittest.TestCase):
 
     def test_a_token_is_inspected_from_standard_input_or_a_file(self):
         expected = "prefix    hr\ntag       live\nhint      Ab12Cd34\nchecksum  correct\n"
-        result = self.run_and_expect(SUCCESS, "token", "inspect", text_in=TOKEN + "\n")
+        result = self.run_and_expect(SUCCESS, "tokens", "inspect", text_in=TOKEN + "\n")
         self.assertEqual(result.stdout, expected)
         with tempfile.TemporaryDirectory() as directory:
             file = pathlib.Path(directory) / "token"
             file.write_text(TOKEN)
-            result = self.run_and_expect(SUCCESS, "token", "inspect", "--file", file)
+            result = self.run_and_expect(SUCCESS, "tokens", "inspect", "--file", file)
             self.assertEqual(result.stdout, expected)
 
     def test_a_token_is_inspected_as_json(self):
         parts = {"prefix": "hr", "tag": "live", "hint": "Ab12Cd34"}
-        result = self.run_and_expect(SUCCESS, "token", "inspect", "-o", "json", text_in=TOKEN)
+        result = self.run_and_expect(SUCCESS, "tokens", "inspect", "-o", "json", text_in=TOKEN)
         self.assertEqual(json.loads(result.stdout), parts | {"checksum": "correct"})
-        result = run_program("token", "inspect", "-o", "ndjson", text_in=TOKEN[:-1] + "G")
+        result = run_program("tokens", "inspect", "-o", "ndjson", text_in=TOKEN[:-1] + "G")
         self.assertEqual((result.returncode, result.stdout.count("\n")), (ERROR, 1))
         self.assertEqual(json.loads(result.stdout), parts | {"checksum": "wrong"})
-        self.run_and_expect(USAGE, "token", "inspect", "-o", "yaml", text_in=TOKEN)
+        self.run_and_expect(USAGE, "tokens", "inspect", "-o", "yaml", text_in=TOKEN)
 
     def test_a_flag_that_has_a_command_of_its_own_points_to_it(self):
         result = self.run_and_expect(USAGE, "keys", "update", "key_1", "--scopes", "a:read")
@@ -98,7 +98,7 @@ class CommandLine(unittest.TestCase):
 
     def test_the_value_of_a_wrong_flag_is_neither_called_a_token_nor_repeated(self):
         for words, cause in (
-            ("token inspect -x hunter2", "unknown argument -x"),
+            ("tokens inspect -x hunter2", "unknown argument -x"),
             ("verify --scope hunter2", "--scopes"),
             ("tokens find --format hunter2", "unknown argument --format"),
             ("--reason hunter2 tokens revoke", "belongs after the command"),
@@ -114,14 +114,14 @@ class CommandLine(unittest.TestCase):
                 self.assertNotRegex(result.stderr, f"hunter2|{TOKEN}")
 
     def test_a_token_that_does_not_hold_exits_with_1(self):
-        mistyped = run_program("token", "inspect", text_in=TOKEN[:-1] + "G\n")
+        mistyped = run_program("tokens", "inspect", text_in=TOKEN[:-1] + "G\n")
         self.assertEqual(mistyped.returncode, ERROR)
         self.assertIn("mistyped or changed", mistyped.stdout)
-        self.assertEqual(self.run_and_expect(ERROR, "token", "inspect", text_in="hello\n").stdout, "")
-        self.assertEqual(self.run_and_expect(ERROR, "token", "inspect", "--file", "/").stdout, "")
+        self.assertEqual(self.run_and_expect(ERROR, "tokens", "inspect", text_in="hello\n").stdout, "")
+        self.assertEqual(self.run_and_expect(ERROR, "tokens", "inspect", "--file", "/").stdout, "")
 
     def test_a_token_as_an_argument_is_refused_and_not_repeated(self):
-        result = self.run_and_expect(USAGE, "token", "inspect", TOKEN)
+        result = self.run_and_expect(USAGE, "tokens", "inspect", TOKEN)
         self.assertEqual(result.stdout, "")
         self.assertNotIn(TOKEN, result.stderr)
 
@@ -139,12 +139,12 @@ class CommandLine(unittest.TestCase):
                  (["completion", "b"], ["bash"]), (["init", "--dev"], []),
                  (["keys", "re"], ["reclaim", "refund", "resume", "retire", "revoke"]), (["tok"], ["tokens"]),
                  (["keys", "list", "--rot"], ["--rotated-before"]), (["keys", "get", "--cu"], ["--curl"]),
-                 (["events", "--fo"], ["--follow"]), (["keys", "list", "-o", "t"], ["table"]),
+                 (["events", "list", "--fo"], ["--follow"]), (["keys", "list", "-o", "t"], ["table"]),
                  (["keys", "list", "--workspace", "--"], []), (["serve", "--data", "--"], []),
                  (["keys", "list", "-o", "c"], ["csv"]), (["keys", "get", "-o", "c"], []),
                  (["audit", "report", "-o", "c"], ["csv"]),
                  (["audit", "report", "rev"], ["revocations", "review"]),
-                 (["events", "--follow", "--fr"], ["--from"]),
+                 (["events", "list", "--follow", "--fr"], ["--from"]),
                  (["help", "keys", "imp"], ["import"]), (["doctor", "--da"], ["--data"])]
         for words, expected in cases:
             with self.subTest(words):

@@ -27,7 +27,7 @@ class Commands(TerminalCase):
         )
         for command, advice in (
             (f"customers portal ada {home}", "--scopes a:read --environments live --keys-max 5"),
-            (f"statements {home}", "--period last"),
+            (f"statements list {home}", "--period last"),
             (f"keys charge {key.id} --cost 2", "--idempotency-key a"),
             (f"customers credit ada {home} --units 1", "--idempotency-key b"),
             ("events list --limit 1 -o ocsf", "--no-personal"),

@@ -34,7 +34,7 @@ class Commands(TerminalCase):
         return path
 
     def test_a_workspace_is_made_read_changed_and_listed(self):
-        made = self.one("workspaces", "create", "--slug", "one", "--name", "One", "--prefix", "on",
+        made = self.one("workspaces", "create", "one", "--name", "One", "--prefix", "on",
                         "--environment", "live", "--environment", "test:t1", "--scopes", "a:b,c:d")
         self.assertEqual([(e["name"], e["tag"]) for e in made["environments"]],
                          [("live", "live"), ("test", "t1")])
@@ -52,13 +52,13 @@ class Commands(TerminalCase):
                     "environments": [{"name": "live", "tag": "live"}]}
         made = self.one("workspaces", "create", "--file", "-", text_in=json.dumps(document))
         self.assertEqual(made["slug"], "two")
-        path = self.file("three.json", json.dumps(document | {"slug": "x"}))
-        made = self.one("workspaces", "create", "--file", path, "--slug", "three", "--reason", "why")
+        path = self.file("three.json", json.dumps(document | {"slug": "three"}))
+        made = self.one("workspaces", "create", "--file", path, "--reason", "why")
         self.assertEqual(made["slug"], "three")
-        made = self.one("workspaces", "create", "--profile", "horneross", "--slug", "four")
+        made = self.one("workspaces", "create", "--profile", "horneross", "four")
         self.assertEqual((made["slug"], made["name"], made["locale"]), ("four", "Horneross", "es"))
         self.cli("workspaces", "create", "--profile", "five", status=NOT_FOUND)
-        events = self.many("events", "--type", "WorkspaceCreated", "--workspace", "three")
+        events = self.many("events", "list", "--type", "WorkspaceCreated", "--workspace", "three")
         self.assertEqual([e["reason"] for e in events], ["why"])
 
     def test_a_key_lives_its_life(self):
@@ -158,7 +158,7 @@ class Commands(TerminalCase):
             (NOT_FOUND, ["workspaces", "get", "no-such"], {}),
             (NOT_AUTHORISED, ["keys", "get", NO_KEY], {"token": wrong}),
             (NOT_AUTHORISED, ["keys", "suspend", NO_KEY], {"token": reader.token}),
-            (CONFLICT, ["workspaces", "create", "--slug", slug, "--name", "x", "--prefix", "x",
+            (CONFLICT, ["workspaces", "create", slug, "--name", "x", "--prefix", "x",
                         "--environment", "live"], {}),
             (UNAVAILABLE, ["keys", "get", NO_KEY, "--url", "http://127.0.0.1:1"], {}),
             (UNAVAILABLE, ["keys", "get", NO_KEY, "--url", "unix:/no/such.sock"], {}),

@@ -109,7 +109,7 @@ class Answers(StandInCase):
             "revoked 1, valid 7; 2026-01-01T00:00:02.000Z to 2026-01-01T00:00:06.000Z",
             "/v1/events acme?type=KeyRevoked, 3 times", "scopes: a:b -> a:b, c:d", "-",
             "secretVersion=2"]
-        for arguments in (["keys", "events", KEY], ["events"]):
+        for arguments in (["keys", "events", KEY], ["events", "list"]):
             status, shown = on_terminal(arguments, self.environment, columns=60)
             self.assertEqual(status, SUCCESS)
             lines = shown.splitlines()
@@ -123,7 +123,7 @@ class Answers(StandInCase):
                    "workspace": "ñandú", "actor": actor, "stream": KEY, "reason": "why"}
                   for i, actor in enumerate(actors)]
         self.serve((200, {}, "".join(json.dumps(event) + "\n" for event in events)))
-        lines = self.cli("events", "--follow", "--from", "0", "--until", "-1h", "-o",
+        lines = self.cli("events", "list", "--follow", "--from", "0", "--until", "-1h", "-o",
                          "table").stdout.splitlines()
         self.assertEqual([line.index(KEY, 108) for line in lines], [110] * 3, "\n".join(lines))
         self.assertEqual([line.index("why") for line in lines], [142] * 3, "\n".join(lines))

@@ -1,4 +1,4 @@
-"""Regular and older spellings, the default workspace, and a newcomer's first commands."""
+"""The spelling of commands, the default workspace, and a newcomer's first commands."""
 
 from harness.terminal import ERROR, USAGE, TerminalCase
 
@@ -9,7 +9,6 @@ class Convention(TerminalCase):
     def test_a_noun_lists_its_verbs(self):
         verbs = self.cli("help", "webhooks").stdout
         self.assertIn("\n  webhooks get ", verbs)
-        self.assertNotIn("webhooks show", verbs + self.cli("help", "--all").stdout)
         self.assertIn(verbs, self.cli("webhooks", status=USAGE).stderr)
 
     def test_a_guessed_verb_leads_to_the_right_one(self):
@@ -17,6 +16,8 @@ class Convention(TerminalCase):
             ("customers create", "\n  customers set "),
             ("keys delete", "\n  keys revoke "),
             ("backups restore", "`keyledger restore`"),
+            ("webhooks show", "`keyledger webhooks get`"),
+            ("events --follow", "\n  events list "),
             ("keys explain", "`keyledger explain`"),
         ):
             self.assertIn(meant, self.cli(*guess.split(), status=USAGE).stderr)
@@ -27,16 +28,10 @@ class Convention(TerminalCase):
         self.assertIn("differs", self.cli(*create, "test", text_in=file, status=USAGE).stderr)
         self.assertEqual(self.one(*create, "kiosk", text_in=file)["slug"], "kiosk")
 
-    def test_both_spellings_give_the_same_answer(self):
-        home = "--workspace", self.workspace(), "--type", "WorkspaceCreated"
-        (event,) = self.many("events", "list", *home)
-        self.assertEqual(self.many("events", *home), [event])
-
-    def test_the_slug_of_a_workspace_is_an_argument_or_a_flag(self):
+    def test_the_slug_of_a_workspace_is_an_argument(self):
         create = "workspaces", "create", "--name", "Shop", "--environment", "live", "--prefix"
         self.assertEqual(self.one(*create, "za", "keys")["slug"], "keys")
-        self.assertEqual(self.one(*create, "zb", "--slug", "shop")["slug"], "shop")
-        self.cli(*create, "zc", "one", "--slug", "other", status=USAGE)
+        self.assertIn("--slug", self.cli(*create, "zb", "--slug", "shop", status=USAGE).stderr)
         self.assertIn(": SLUG: ", self.cli(*create, "zc", status=ERROR).stderr)
 
     def test_a_missing_field_is_named_by_its_flag(self):

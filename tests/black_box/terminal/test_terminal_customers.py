@@ -63,7 +63,7 @@ class Customers(TerminalCase):
     def test_texts_stay_texts_in_a_spreadsheet(self):
         self.customer("set", "007", "--name", '=1+1,"é"', "--plan", "pro")
         self.customer("charge", "007", "--cost", "5")
-        current = "statements", *self.home, "--period", "current"
+        current = "statements", "list", *self.home, "--period", "current"
         self.assertEqual(self.cli(*current, "--strict", status=CONFLICT).stdout, "")
         printed = self.cli(*current, "-o", "csv")
         self.assertIn("not final", printed.stderr)
@@ -83,7 +83,7 @@ class Customers(TerminalCase):
 
 
 STATEMENT = {"id": "s", "name": '}]"\\', "cost": 1, "adjustments": -2, "gaps": [], "final": True}
-STATEMENTS = "statements", "--workspace", "acme"
+STATEMENTS = "statements", "list", "--workspace", "acme"
 
 
 class DamagedStatements(StandInCase):

@@ -1,4 +1,4 @@
-"""`events --follow`: nothing lost and nothing twice, whatever happens to the connection."""
+"""`events list --follow`: nothing lost and nothing twice, whatever happens to the connection."""
 
 import json
 import signal
@@ -16,7 +16,7 @@ class Following:
         self.errors = case.server.directory / f"errors-{id(self)}"
         with open(self.path, "wb") as out, open(self.errors, "wb") as errors:
             self.process = subprocess.Popen(
-                [BINARY, "events", "--follow", *arguments], stdout=out, stderr=errors,
+                [BINARY, "events", "list", "--follow", *arguments], stdout=out, stderr=errors,
                 env=environment_of(case.environment(token)))
         running.add(self.process)
         case.addCleanup(stop_by_id, self.process)
@@ -35,16 +35,16 @@ class Events(TerminalCase):
 
     def changes(self, slug):
         """The seqs of that workspace's events that are no uses and no reads."""
-        return [e["seq"] for e in self.many("events", "--workspace", slug, "--type", "KeyCreated")]
+        return [e["seq"] for e in self.many("events", "list", "--workspace", slug, "--type", "KeyCreated")]
 
     def test_pages_of_the_past_by_what_is_asked(self):
         slug = self.workspace()
         key = self.key(slug)
-        events = self.many("events", "--key", key.id, "--type", "KeyCreated")
+        events = self.many("events", "list", "--key", key.id, "--type", "KeyCreated")
         self.assertEqual([e["stream"] for e in events], [key.id])
-        self.assertEqual(self.many("events", "--since", "+1h"), [])
-        self.assertEqual(len(self.many("events", "--from", "0", "--limit", "2")), 2)
-        table = self.cli("events", "--workspace", slug, "-o", "table").stdout.splitlines()
+        self.assertEqual(self.many("events", "list", "--since", "+1h"), [])
+        self.assertEqual(len(self.many("events", "list", "--from", "0", "--limit", "2")), 2)
+        table = self.cli("events", "list", "--workspace", slug, "-o", "table").stdout.splitlines()
         self.assertRegex(table[0], r"^SEQ +TIME +TYPE")
 
     def test_it_shows_what_comes_and_stops_at_ctrl_c(self):
@@ -60,7 +60,7 @@ class Events(TerminalCase):
     def test_it_ends_and_says_nothing_when_its_reader_has_gone(self):
         slug = self.workspace()
         process = subprocess.Popen(
-            [BINARY, "events", "--follow", "--workspace", slug, "--from", "0"],
+            [BINARY, "events", "list", "--follow", "--workspace", slug, "--from", "0"],
             stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=environment_of(self.environment()))
         running.add(process)
         self.addCleanup(stop_by_id, process)
@@ -145,22 +145,22 @@ class Events(TerminalCase):
     def test_it_ends_when_the_time_of_until_has_passed(self):
         slug = self.workspace()
         made = self.key(slug).document["seq"]
-        past = ["events", "--follow", "--workspace", slug, "--type", "KeyCreated", "--from", "0"]
+        past = ["events", "list", "--follow", "--workspace", slug, "--type", "KeyCreated", "--from", "0"]
         self.assertEqual([e["seq"] for e in self.many(*past, "--until", "+1s")], [made])
         self.assertEqual([e["seq"] for e in self.many(*past, "--until", "-0s")], [made])
         self.assertEqual(self.many(*past, "--until", "-1h"), [])
 
     def test_what_can_not_be_followed(self):
-        self.cli("events", "--follow", "--limit", "3", status=USAGE)
-        self.cli("events", "--follow", "-o", "json", status=USAGE)
-        self.cli("events", "--follow", status=NOT_AUTHORISED, token="kl_admin_no")
-        self.cli("events", "--follow", "--url", "http://127.0.0.1:1", status=UNAVAILABLE)
+        self.cli("events", "list", "--follow", "--limit", "3", status=USAGE)
+        self.cli("events", "list", "--follow", "-o", "json", status=USAGE)
+        self.cli("events", "list", "--follow", status=NOT_AUTHORISED, token="kl_admin_no")
+        self.cli("events", "list", "--follow", "--url", "http://127.0.0.1:1", status=UNAVAILABLE)
 
     def test_on_a_terminal_it_is_a_table_that_grows(self):
         slug = self.workspace()
         self.key(slug)
         status, shown = on_terminal(
-            ["events", "--follow", "--workspace", slug, "--from", "0"], self.environment(),
+            ["events", "list", "--follow", "--workspace", slug, "--from", "0"], self.environment(),
             replies=[("KeyCreated", "\x03")], columns=140)
         self.assertEqual(status, SUCCESS, shown)
         self.assertRegex(shown, rf"(?m)^ *\d+  \d{{4}}-\S+Z  KeyCreated +{slug} ")

@@ -36,7 +36,7 @@ class HostileServer(StandInCase):
             (["keys", "list", "--workspace", "a"],
              {"items": [self.evil_key()], "nextCursor": None}),
             (["keys", "events", KEY], {"items": [event], "nextCursor": None}),
-            (["events"], {"items": [event], "nextCursor": None}),
+            (["events", "list"], {"items": [event], "nextCursor": None}),
             (["keys", "usage", KEY],
              {"items": [{"start": EVIL, "outcomes": {EVIL: EVIL}}], "total": EVIL, "cost": EVIL,
               "outcomes": {}, "lastUsedAt": EVIL}),
@@ -78,7 +78,7 @@ class HostileServer(StandInCase):
         for form in ("table", "ndjson"):
             self.serve((200, {"Content-Type": "application/x-ndjson"}, line))
             status, shown = on_terminal(
-                ["events", "--follow", "--from", "0", "--until", "-1h", "-o", form],
+                ["events", "list", "--follow", "--from", "0", "--until", "-1h", "-o", form],
                 self.environment)
             self.assertEqual((status, moves(shown)), (SUCCESS, set()), shown)
             self.assertIn("u009b2J", shown)
@@ -107,7 +107,7 @@ class HostileServer(StandInCase):
 
     def test_an_answer_that_is_not_understood_is_an_error_and_says_so(self):
         commands = [
-            ["keys", "list", "--workspace", "a"], ["workspaces", "list"], ["events"],
+            ["keys", "list", "--workspace", "a"], ["workspaces", "list"], ["events", "list"],
             ["access", "--workspace", "a", "--scope", "a:b"], ["keys", "events", KEY],
             ["keys", "get", KEY], ["keys", "create", "--workspace", "a"],
             ["keys", "create", "--workspace", "a", "--quiet"], ["keys", "rotate", KEY],
@@ -116,7 +116,7 @@ class HostileServer(StandInCase):
             ["keys", "revoke", KEY, "--yes"],
             ["keys", "revoke", "--workspace", "a", "--owner", "b", "--yes"],
             ["keys", "revoke", "--workspace", "a", KEY, "--yes"], ["tokens", "revoke", "--yes"],
-            ["verify"], ["workspaces", "get", "a"], ["workspaces", "create", "--slug", "a"],
+            ["verify"], ["workspaces", "get", "a"], ["workspaces", "create", "a"],
         ]
         answers = [(204, ""), (200, ""), (200, "{}"), (200, "[]"), (200, "null"), (200, "<html>"),
                    (200, {"items": None}), (200, {"items": [1], "nextCursor": None})]

@@ -63,7 +63,7 @@ class Import(TerminalCase):
         again = json.loads(self.run_import(path, slug).stdout)
         self.assertEqual(again["thereBefore"], 10_005)
         self.assertEqual(self.count(slug), 10_005)
-        created = self.many("events", "--type", "KeyCreated", "--workspace", slug)
+        created = self.many("events", "list", "--type", "KeyCreated", "--workspace", slug)
         self.assertEqual(len(created), 10_005)
 
     def test_small_batches_are_atomic_and_can_be_resumed_and_repeated(self):

@@ -158,7 +158,7 @@ class Settings(LimitCase):
         self.assertCountEqual(two["allowedOrigins"], [SHOP, "https://b.example.com"])
 
     def test_a_workspace_has_a_maximum_key_lifetime(self):
-        flags = ("--slug", "short", "--name", "Short", "--prefix", "sh", "--environment", "live")
+        flags = ("short", "--name", "Short", "--prefix", "sh", "--environment", "live")
         made = self.one("workspaces", "create", *flags, "--max-key-lifetime", "90d")
         self.assertEqual(made["maxKeyLifetime"], "90d")
         update = ("workspaces", "update", "short", "--max-key-lifetime")
@@ -258,7 +258,7 @@ class Doctor(unittest.TestCase):
             return result.stdout
 
         named = ("--name", "Acme", "--environment", "live")
-        run("workspaces", "create", "--slug", "acme", "--prefix", "ac", *named)
+        run("workspaces", "create", "acme", "--prefix", "ac", *named)
         run("keys", "create", "--workspace", "acme", *named, "--quota=5/day", "--time-zone", zone)
         self.assertNotIn("time zones", run("doctor"))
         zones.remove(zone)

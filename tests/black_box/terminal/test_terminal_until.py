@@ -1,4 +1,4 @@
-"""`events --follow --until`: it ends when nothing more can come, and not before."""
+"""`events list --follow --until`: it ends when nothing more can come, and not before."""
 
 import json
 from email.utils import formatdate
@@ -18,7 +18,7 @@ def line(seq):
 class Until(StandInCase):
     def follow(self, *more, until="-1m", **named):
         until = ("--until", until) if until else ()
-        result = self.cli("events", "--follow", "--from", "0", *until, *more, **named)
+        result = self.cli("events", "list", "--follow", "--from", "0", *until, *more, **named)
         return [json.loads(text)["seq"] for text in result.stdout.splitlines()]
 
     def asked(self, server):
@@ -70,5 +70,5 @@ class Until(StandInCase):
     def test_a_newest_event_without_a_successor_is_none(self):
         for seq in (str(SEQ_MAX), "12x", ""):
             self.serve((200, {"X-Ledger-Seq": seq}, {}))
-            said = self.cli("events", "--follow", status=ERROR).stderr
+            said = self.cli("events", "list", "--follow", status=ERROR).stderr
             self.assertIn("does not report its newest event", said)

@@ -43,7 +43,7 @@ class WebhookCase(TerminalCase):
         )
 
     def show(self, webhook):
-        return self.one("webhooks", "show", webhook["id"])
+        return self.one("webhooks", "get", webhook["id"])
 
     def ping(self, webhook, status=SUCCESS):
         """By a key of its own, since each caller has ten tests a minute."""
@@ -100,15 +100,15 @@ class Webhooks(WebhookCase):
 
         made = by_curl("create", "--to-file", "not read")
         self.assertTrue(by_curl("test", made["id"])["delivered"])
-        changed = by_curl("change", made["id"], "--types", "api_key.revoked")
+        changed = by_curl("update", made["id"], "--types", "api_key.revoked")
         self.assertEqual(changed["types"], ["api_key.revoked"])
-        self.assertEqual(by_curl("show", made["id"])["id"], made["id"])
-        self.assertIsNone(by_curl("remove", made["id"]))
+        self.assertEqual(by_curl("get", made["id"])["id"], made["id"])
+        self.assertIsNone(by_curl("delete", made["id"]))
         self.assertEqual(by_curl("list"), {"items": []})
 
     def test_mistakes_name_their_flag(self):
         made = self.create()
-        create, change = ("create", "--to", self.receiver.url), ("change", made["id"])
+        create, change = ("create", "--to", self.receiver.url), ("update", made["id"])
         for arguments, said in (
             (("create",), "--to or --to-file is missing"),
             (("create", "--url", self.receiver.url), "and --to the receiver"),
@@ -131,12 +131,12 @@ class Webhooks(WebhookCase):
         self.assertEqual(len(self.many("webhooks", "list")), 1)
 
     def test_refusals_have_their_exit_codes(self):
-        for arguments in (["show"], ["test"], ["remove", "--yes"], ["change", "--after", "now"]):
+        for arguments in (["get"], ["test"], ["delete", "--yes"], ["update", "--after", "now"]):
             self.cli("webhooks", *arguments, WEBHOOK, status=NOT_FOUND)
         made = self.create()
-        self.cli("webhooks", "remove", made["id"], "--yes", "--if-match", "9", status=CONFLICT)
+        self.cli("webhooks", "delete", made["id"], "--yes", "--if-match", "9", status=CONFLICT)
         reader = self.admin(["events:read"]).token
-        self.cli("webhooks", "show", made["id"], token=reader)
+        self.cli("webhooks", "get", made["id"], token=reader)
         self.cli("webhooks", "test", made["id"], token=reader, status=NOT_AUTHORISED)
 
     def test_a_repeated_creation_shows_the_same_secret(self):
@@ -145,7 +145,7 @@ class Webhooks(WebhookCase):
 
     def test_change_leaves_the_rest_as_it_is(self):
         made = self.create("--types", "api_key.revoked")
-        change = ("webhooks", "change", made["id"])
+        change = ("webhooks", "update", made["id"])
         self.assertEqual(self.one(*change, "--to", self.receiver.origin)["types"], made["types"])
         self.assertEqual(len(self.one(*change, "--types", "all")["types"]), 9)
         self.cli(*change, "--types", "all", "--if-match", made["revision"], status=CONFLICT)
@@ -158,7 +158,7 @@ class Webhooks(WebhookCase):
         made = self.create()
         self.key(self.slug)
         (first,) = self.receiver.wait_for(1)
-        self.cli("webhooks", "change", made["id"], "--after", first.json["seq"] - 1)
+        self.cli("webhooks", "update", made["id"], "--after", first.json["seq"] - 1)
         self.receiver.wait_until(lambda: len(self.receiver.accepted()) == 2)
         again = self.receiver.accepted()[1]
         self.assertEqual((again.id, again.body), (first.id, first.body))
@@ -168,24 +168,24 @@ class Webhooks(WebhookCase):
         made = self.create()
         skipped = self.key(self.slug)
         eventually(lambda: self.show(made)["aside"])
-        shown = self.cli("webhooks", "show", made["id"], "-o", "table").stdout
+        shown = self.cli("webhooks", "get", made["id"], "-o", "table").stdout
         self.assertRegex(shown, r"state +retrying\n")
         self.assertRegex(shown, rf"api_key.created +{skipped.id} +\d +\S+ bad_status, status 500")
-        self.assertEqual(self.one("webhooks", "change", made["id"], "--after", "now")["aside"], [])
+        self.assertEqual(self.one("webhooks", "update", made["id"], "--after", "now")["aside"], [])
         self.receiver.answer = lambda message: 200
         later = self.key(self.slug)
         self.assertEqual([m.json["data"]["keyId"] for m in self.receiver.wait_for(1)], [later.id])
 
     def test_remove_asks(self):
         made = self.create()
-        remove = ("webhooks", "remove", made["id"])
+        remove = ("webhooks", "delete", made["id"])
         self.assertIn("--yes", self.cli(*remove, status=USAGE).stderr)
         self.assertEqual(self.on_terminal(*remove, replies=[("Remove webhook", "n\n")])[0], ERROR)
         self.show(made)
         self.assertEqual(self.on_terminal(*remove, replies=[("Remove webhook", "y\n")])[0], SUCCESS)
-        self.cli("webhooks", "show", made["id"], status=NOT_FOUND)
+        self.cli("webhooks", "get", made["id"], status=NOT_FOUND)
         other = self.create()["id"]
-        removed = self.one("webhooks", "remove", other, "--yes", "--reason", "replaced")
+        removed = self.one("webhooks", "delete", other, "--yes", "--reason", "replaced")
         self.assertEqual(removed, {"id": other, "removed": True})
 
     def test_a_failed_test_says_what_to_do(self):
@@ -210,7 +210,7 @@ class Webhooks(WebhookCase):
         self.verify(key.token)
 
         def details(kind):
-            return self.cli("events", "--type", kind, "-o", "table").stdout
+            return self.cli("events", "list", "--type", kind, "-o", "table").stdout
 
         expiring = f"api_key.expiring: {key.id} expires within 1d, at 20"
         eventually(lambda: expiring in details("NoticeRaised"), 15)
@@ -288,9 +288,9 @@ class OtherAnswers(StandInCase):
         ]
         behind, blocked = self.doctor(200, {"items": items})
         self.assertRegex(behind, r"^warn .*wh_b .* is 1 h behind: .*status 502.*webhooks test wh_b")
-        self.assertRegex(blocked, r"^warn .*wh_c .* is blocked.*webhooks change wh_c --after now")
+        self.assertRegex(blocked, r"^warn .*wh_c .* is blocked.*webhooks update wh_c --after now")
 
-    def test_doctor_is_quiet_about_an_older_server(self):
+    def test_doctor_is_quiet_about_a_server_without_webhooks(self):
         self.assertEqual(self.doctor(404, {"code": "not_found"}), [])
 
     def test_every_error_of_a_test_has_its_advice(self):
@@ -310,7 +310,7 @@ class OtherAnswers(StandInCase):
         self.serve((200, {}, {"id": WEBHOOK, "secret": None, "items": []}))
         for arguments in (
             ("webhooks", "create", "--to", "https://receiver.example", "--quiet"),
-            ("webhooks", "remove", WEBHOOK, "--yes"),
+            ("webhooks", "delete", WEBHOOK, "--yes"),
             ("webhooks", "test", WEBHOOK),
             ("leaks", "report", "-", "--yes"),
         ):
