@@ -108,7 +108,6 @@ add_library(http_documents STATIC
     text/json_problem.cpp
     text/json_view.cpp
     text/plain_words.cpp
-    text/single_byte_text.cpp
     text/table.cpp
     text/text_width.cpp
     text/written_time.cpp

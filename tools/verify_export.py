@@ -21,6 +21,9 @@
 VKEY is the ledger's current verifier key. If a retired key signed a FILE or its KEPT, add
 --archive DIRECTORY: a newer export, which must contain their trees.
 
+Files are UTF-8, or what their byte-order mark declares. For a FILE that an editor has saved in another
+encoding, add --encoding NAME, such as windows-1252.
+
 A TIME is 2026-01-31T12:00:00Z, a relative time such as -30d, or a date in UTC; --until includes that day.
 
 The formats: RFC 6962 (tree), C2SP signed-note, tlog-checkpoint and tlog-tiles; an entry is 8 bytes and a
@@ -158,33 +161,35 @@ def read(path, limit):
     return data
 
 
-def as_cp1252(error):
-    return error.object[error.start : error.end].decode("cp1252"), error.end
+MARKS = {  # that of UTF-32LE begins with that of UTF-16LE, so it comes first
+    codecs.BOM_UTF8: "UTF-8-sig",
+    codecs.BOM_UTF32_LE: "UTF-32",
+    codecs.BOM_UTF32_BE: "UTF-32",
+    codecs.BOM_UTF16_LE: "UTF-16",
+    codecs.BOM_UTF16_BE: "UTF-16",
+}
 
 
-codecs.register_error("as_cp1252", as_cp1252)
+def line_at(file, offset, encoding):
+    file.seek(0)
+    pieces = (file.read(min(offset - at, 1 << 20)) for at in range(0, offset, 1 << 20))
+    return 1 + sum(text.count("\n") for text in codecs.iterdecode(pieces, encoding, "replace"))
 
 
 @contextlib.contextmanager
-def decoded(file):
-    """Reads a binary file as text, in whichever encoding an editor has saved it."""
+def decoded(file, named=None, remedy="save the file as UTF-8"):
+    """Reads a binary file as text: as its byte-order mark declares, else as `named`, else as UTF-8."""
     start = file.read(4)
     file.seek(0)
-    encoding, errors = "utf-8-sig", "as_cp1252"
-    if start[:2] in (b"\xff\xfe", b"\xfe\xff"):
-        encoding, errors = "utf-16", "strict"
-    elif b"\0\0" in (start[1:4:2], start[0:3:2]):
-        encoding, errors = "utf-16-le" if start[0] else "utf-16-be", "strict"
-    try:
-        with io.TextIOWrapper(file, encoding, errors, newline="") as text:
+    encoding = next((name for mark, name in MARKS.items() if start.startswith(mark)), named)
+    with io.TextIOWrapper(file, encoding or "UTF-8", newline="") as text:
+        has_nul = not encoding and b"\0" in start
+        require(not has_nul, f"line 1 has a NUL byte, as UTF-16 without a byte-order mark does: {remedy}")
+        try:
             yield text
-    except UnicodeDecodeError:
-        raise Wrong("this is not a text file") from None
-
-
-def text_of(data):
-    with decoded(io.BytesIO(data)) as text:
-        return text.read()
+        except UnicodeDecodeError as wrong:
+            line = line_at(file, file.tell() - len(wrong.object) + wrong.start, text.encoding)
+            raise Wrong(f"line {line} is not {text.encoding.removesuffix('-sig')}: {remedy}") from None
 
 
 def bytes_of(text, size=None):
@@ -1956,8 +1961,8 @@ def naming(path) -> Iterator[None]:
 
 
 def note_in(path) -> str:
-    with naming(path):
-        return text_of(read(path, NOTE_BYTES))
+    with naming(path), decoded(io.BytesIO(read(path, NOTE_BYTES))) as text:
+        return text.read()
 
 
 def tiles_in(directory: pathlib.Path) -> tuple[pathlib.Path, bool]:
@@ -2017,7 +2022,7 @@ def tracing_edit(directory: pathlib.Path, size: int, root: bytes) -> Iterator[No
 def verify_export(directory, vkeys=(), kept=(), linked=None):
     """With `linked`, the checkpoint in a file, it returns only the end of that file's verdict."""
     directory, is_partial = tiles_in(directory)
-    given, vkeys = vkeys, vkeys or keys_of(text_of(read(directory / "key", NOTE_BYTES)))
+    given, vkeys = vkeys, vkeys or keys_of(note_in(directory / "key"))
     own_key = ", with the key from the export itself: compare it with one that you trust"
     notes = [(path, note_in(path)) for path in (directory / "checkpoint", *kept)]
     notes += [] if linked is None else [("its checkpoint", linked)]
@@ -2954,8 +2959,8 @@ def verify_bundle(text, vkeys, demands):
     return verify_pages(documents_in(io.StringIO(text)), vkeys, demands)
 
 
-def verify_file(path, vkeys, demands):
-    with decoded(opened(path)) as file:
+def verify_file(path, vkeys, demands, encoding=None):
+    with decoded(opened(path), encoding, "save the file as UTF-8, or use --encoding") as file:
         text = file.read(RECEIPT_BYTES + 1)
         if text.lstrip().startswith("{"):
             file.seek(0)
@@ -2999,6 +3004,7 @@ def main(arguments):
     parser.add_argument("--key", action="append", default=[])
     parser.add_argument("--checkpoint", action="append", default=[], type=pathlib.Path)
     parser.add_argument("--archive", type=pathlib.Path)
+    parser.add_argument("--encoding")
     parser.add_argument("--witness", action="append", default=[])
     parser.add_argument("--quorum", type=int)
     parser.add_argument("--id")
@@ -3024,6 +3030,13 @@ def main(arguments):
         parser.error("--witness, --quorum, --id, --max-age, --since and --until can't be used with an export")
     if given.archive and (directories or given.url):
         parser.error("--archive is only for a saved receipt, proof or review")
+    if given.encoding is not None:
+        if directories or given.url:
+            parser.error("--encoding is only for a saved receipt, proof or review")
+        try:
+            io.TextIOWrapper(io.BytesIO(), given.encoding)
+        except LookupError:
+            parser.error("--encoding must be the name of a codec of Python, such as windows-1252")
     if directories:
         print("verified:", verify_export(directories[0], given.key, given.checkpoint))
         return 0
@@ -3044,7 +3057,7 @@ def main(arguments):
             if server:
                 proved = verify_pages(server.pages(demands, given.limit), given.key, demands)
             else:
-                proved = verify_file(path, given.key, demands)
+                proved = verify_file(path, given.key, demands, given.encoding)
             print(f"verified: {path}:", proved)
         except Misuse as wrong:
             parser.error(f"{path}: {wrong}")

@@ -1,11 +1,6 @@
 #include "http/import/import_first_reading.hpp"
 
-#include "http/import/import_cells.hpp"
 #include "http/import/import_cutter.hpp"
-#include "ledger/base/bytes.hpp"
-#include "ledger/base/log_value.hpp"
-
-#include <cstring>
 
 namespace keyledger { inline namespace http {
 
@@ -21,53 +16,6 @@ bool is_json(std::string_view text) {
     return first != text.npos && (text[first] == '{' || text[first] == '[');
 }
 
-bool is_all_ascii(std::string_view text) {
-    std::uint64_t all = 0, word = 0;
-    for (; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
-        std::memcpy(&word, text.data(), sizeof word);
-        all |= word;
-    }
-    for (const char c : text) all |= static_cast<unsigned char>(c);
-    return (all & 0x8080'8080'8080'8080) == 0;
-}
-
-struct OtherEncoding {
-    std::uint64_t line = 0;  // the first that is not UTF-8; 0: none
-    bool is_mixed = false;   // others are, with letters that are not ASCII
-    EncodingGuess guess = {};
-};
-
-OtherEncoding find_other_encoding(TextFile& text) {
-    OtherEncoding found;
-    std::uint64_t line = 0;
-    std::string buffer;
-    const auto look_at = [&](std::string_view bytes) {
-        ++line;
-        if (is_utf8(bytes)) {
-            found.is_mixed |= !is_all_ascii(bytes);
-            return;
-        }
-        found.guess.add(bytes);
-        if (found.line == 0) found.line = line;
-    };
-    while (text.read(buffer, SIZE_MAX)) {
-        std::size_t begin = 0;
-        // Most files are UTF-8 throughout, which is faster to check for many lines at once.
-        const std::string_view lines(buffer.data(), buffer.rfind('\n') + 1);
-        if (is_utf8(lines)) {
-            found.is_mixed |= !is_all_ascii(lines);
-            line += newlines_in(lines);
-            begin = lines.size();
-        }
-        for (std::size_t end = 0; (end = buffer.find('\n', begin)) != buffer.npos; begin = end + 1)
-            look_at(std::string_view(buffer).substr(begin, end - begin));
-        buffer.erase(0, begin);
-        if (buffer.size() > import_bytes_max) break;  // the cutter says what is wrong
-    }
-    look_at(buffer);
-    return found;
-}
-
 }  // namespace
 
 // Its version is required. Like the other members about the file itself, it usually comes first.
@@ -81,38 +29,29 @@ bool is_kong_configuration(std::string_view beginning) {
            beginning.find("\"_format_version\"") != beginning.npos;
 }
 
-FirstReading read_first(InputFile& file, TextFile& text, ImportFormat& format,
-                        std::optional<SingleByteEncoding> encoding) {
+FirstReading read_first(InputFile& file, TextFile& text, ImportFormat& format) {
     FirstReading found;
-    const std::string beginning = decoded_text(file.peek());
+    const std::string beginning = text.peek();
     if (is_kong_configuration(beginning)) {
         found.problem =
             "1: is Kong's declarative configuration, which only the command line reads: run "
             "`keyledger keys import` with this file and --tokens";
         return found;
     }
-    if (!encoding && !format.plan().choices().is_dry_run && format.is_api_json(beginning))
-        return found;
+    const bool is_sent_as_read =
+        !format.plan().choices().is_dry_run && format.is_api_json(beginning);
+    if (is_sent_as_read && !file.can_rewind()) return found;
     if (!file.keep()) return found;
-    const bool ends_with_returns = has_returns_alone(beginning);
-    text.rewind(encoding, ends_with_returns);
-    const OtherEncoding other =
-        encoding || is_json(beginning) ? OtherEncoding() : find_other_encoding(text);
-    if (other.line > 0) {
-        const std::string line = std::to_string(other.line);
-        if (!other.is_mixed) encoding = other.guess.encoding();
-        if (!encoding) {
+    if (!text.check()) {
+        if (const auto& fault = file.encoding_fault()) {
             found.problem =
-                line + ": is not UTF-8, " +
-                (other.is_mixed ? "but other lines are" : "and its encoding can't be detected") +
+                std::to_string(fault->line) + ": " + fault->what +
                 ": save the file as UTF-8 (in Excel as \"CSV UTF-8\"), or use --encoding";
-            return found;
         }
-        found.notice = "is not UTF-8, and is read as " + std::string(name_of(*encoding)) +
-                       ", with " + log_value(other.guess.example()) + " in line " + line +
-                       "; use --encoding to set another one";
+        return found;
     }
-    text.rewind(encoding, ends_with_returns);
+    if (is_sent_as_read) return found;
+    if (has_returns_alone(beginning)) text.end_lines_with_returns();
     format.begin_first_reading();
     ImportCutter cutter([&](std::string& out) { return text.read(out, SIZE_MAX); }, format);
     found.has_no_rows = true;
@@ -125,7 +64,7 @@ FirstReading read_first(InputFile& file, TextFile& text, ImportFormat& format,
     }
     const std::string unsettled = format.settle();
     if (found.problem.empty()) found.problem = unsettled;
-    text.rewind(encoding, ends_with_returns);
+    text.rewind();
     return found;
 }
 

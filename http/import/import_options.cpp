@@ -2,6 +2,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/log_value.hpp"
+#include "ledger/base/text_decoder.hpp"
 
 namespace keyledger { inline namespace http {
 
@@ -47,9 +48,10 @@ Called<> choose_columns(ImportChoices& choices, const std::vector<MappedColumn>&
 }
 
 Called<> choose_encoding(ImportOptions& options, const std::optional<std::string>& name) {
-    options.encoding = parse_encoding(name.value_or(""));
-    if (!name || options.encoding) return {};
-    return call_failure("--encoding: must be one of " + names_of_encodings(), FailureKind::usage);
+    if (name && !is_known_encoding(*name))
+        return call_failure(unknown_encoding_text, FailureKind::usage);
+    options.encoding = name.value_or("");
+    return {};
 }
 
 }}  // namespace keyledger::http

@@ -3,7 +3,6 @@
 
 #include "http/calls/call_failure.hpp"
 #include "http/import/import_plan.hpp"
-#include "http/text/single_byte_text.hpp"
 #include "ledger/rules/workspace.hpp"
 
 #include <optional>
@@ -31,7 +30,7 @@ struct ImportOptions {
 
     std::string file_name = "file";  // for messages
     Locale locale = Locale::en;      // of the API's own texts; see import_message_in for the rest
-    std::optional<SingleByteEncoding> encoding{};
+    std::string encoding{};          // empty: UTF-8
     ImportChoices choices{};
     std::size_t sample_keys = 0;  // how many a dry run shows
 };

@@ -36,14 +36,12 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
      "'.data[]'"},
     {"has too many keys for one page: write one key in each line",
      "tiene demasiadas claves para una página: escriba una por línea"},
-    {"is not UTF-8, but other lines are", "no está en UTF-8, pero otras líneas sí"},
-    {"is not UTF-8, and its encoding can't be detected",
-     "no está en UTF-8 y no se puede detectar su codificación"},
-    {R"(: save the file as UTF-8 (in Excel as "CSV UTF-8"), or use --encoding)",
-     R"(: guarde el archivo como UTF-8 (en Excel, "CSV UTF-8") o use --encoding)"},
-    {"is not UTF-8, and is read as {}, with {} in line {}; use --encoding to set another one",
-     "no está en UTF-8 y se lee como {}, con {} en la línea {}; use --encoding para elegir otra"
-     " codificación"},
+    {R"(is not {}: save the file as UTF-8 (in Excel as "CSV UTF-8"), or use --encoding)",
+     R"(no está en {}: guarde el archivo como UTF-8 (en Excel, "CSV UTF-8") o use --encoding)"},
+    {"has a NUL byte, as UTF-16 without a byte-order mark does: save the file as UTF-8 (in Excel "
+     "as \"CSV UTF-8\"), or use --encoding",
+     "tiene un byte NUL, como el UTF-16 sin marca de orden de bytes: guarde el archivo como UTF-8 "
+     "(en Excel, \"CSV UTF-8\") o use --encoding"},
     {"has too many columns (more than {#})", "tiene demasiadas columnas (más de {})"},
     {", or too long a name of one", ", o una con un nombre demasiado largo"},
     {"names no column for the tokens: call it token, or use --column token=NAME",
@@ -87,7 +85,8 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
      "enumera los campos"},
     {"needs --customers", "requiere --customers"},
     {"--column and --ignore-column name {} twice", "--column nombra {} dos veces"},
-    {"must be one of", "debe ser una de estas:"},
+    {"must be a name that `iconv -l` lists, such as",
+     "debe ser un nombre de la lista de `iconv -l`, como"},
     {"has no column {}, which --column names", "no tiene la columna {}, indicada en --column"},
     // Tokens and hashes
     {"has no digest", "no tiene hash"},

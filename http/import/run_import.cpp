@@ -146,7 +146,7 @@ public:
           sink_(sink),
           journal_(sink.journal()),
           progress_(progress),
-          text_(file),
+          text_(file, options.encoding),
           format_(completed_choices(api, options)) {
         state_.workspace = options.workspace;
     }
@@ -160,7 +160,7 @@ public:
             ImportBatch batch = batches.next();
             const ImportPart& part = batch.part;
             if (!batch.read_problem.empty())
-                return after_saving(fail("can't be read: " + batch.read_problem));
+                return with_how_far(after_saving(fail("can't be read: " + batch.read_problem)));
             if (const Called<> sent = send(batch); !sent)
                 return with_how_far(after_saving(sent.error()));
             TRY(record(batch));
@@ -201,9 +201,9 @@ private:
     // What can be refused before the first key is made.
     Called<> check() {
         if (!file_.problem().empty()) return fail("can't be read: " + file_.problem());
-        FirstReading first = read_first(file_, text_, format_, options_.encoding);
-        if (!file_.problem().empty()) return fail("can't be read: " + file_.problem());
-        if (!first.notice.empty()) sink_.note(name_ + ": " + first.notice);
+        FirstReading first = read_first(file_, text_, format_);
+        if (!file_.problem().empty() && !file_.encoding_fault())
+            return fail("can't be read: " + file_.problem());
         for (const std::string& notice : format_.plan().notices())
             sink_.note(name_ + ": " + notice);
         if (first.has_no_rows && first.problem.empty()) {

@@ -149,14 +149,6 @@ bool read_anchor(const JsonValue& from, KeyProof& proof) {
     return !removal || read(*removal, proof.removal.emplace());
 }
 
-// An editor may have saved the dash in front of a signature in code page 1252.
-std::string in_utf8(std::string text) {
-    constexpr std::string_view dash = "\u2014";
-    for (std::size_t at = 0; (at = text.find('\x97', at)) != text.npos; at += dash.size())
-        text.replace(at, 1, dash);
-    return text;
-}
-
 }  // namespace
 
 bool read_proved_entry(const JsonValue& from, ProvedEntry& entry) {
@@ -165,8 +157,7 @@ bool read_proved_entry(const JsonValue& from, ProvedEntry& entry) {
 
 std::variant<KeyProof, std::string> parse_key_proof(std::string_view json) {
     FaultList faults;
-    const auto document =
-        is_utf8(json) ? parse_json(json, faults) : parse_json(in_utf8(std::string(json)), faults);
+    const auto document = parse_json(json, faults);
     if (!faults.empty() && faults.all().back().problem == FieldProblem::too_many_values)
         return "has more than " + std::to_string(json_values_max) + " values in one page";
     if (!document || document->kind != JsonKind::object) return "is not valid JSON";

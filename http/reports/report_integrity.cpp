@@ -3,6 +3,7 @@
 #include "http/reports/consistency.hpp"
 #include "http/reports/report_runs.hpp"
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/text_decoder.hpp"
 #include "ledger/log/export_directory.hpp"
 #include "ledger/proof/receipt.hpp"
 #include "ledger/proof/saved_note.hpp"
@@ -165,6 +166,10 @@ private:
             return {};
         }
         if (!file->note) return file->note.error();
+        if (const std::string invalid = encoding_problem(*file->note); !invalid.empty()) {
+            note("consistency", "bad", file->name + " can't be read: " + invalid);
+            return {};
+        }
         const std::string kept = as_signed(*file->note);
         std::vector<SignerChange> rotations;
         if (!may_continue(checkpoint_signers(kept, source_.keys), source_.note, source_.keys))

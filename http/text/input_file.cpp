@@ -37,6 +37,11 @@ void InputFile::fail() {
     problem_ = std::strerror(errno);
 }
 
+void InputFile::refuse(const EncodingFault& fault) {
+    encoding_fault_ = fault;
+    problem_ = fault.text();
+}
+
 bool InputFile::read(std::string& out, std::size_t bytes_max) {
     if (ahead_.empty()) return fill(out, bytes_max);
     const std::size_t count = std::min(bytes_max, ahead_.size());
@@ -53,7 +58,7 @@ std::string_view InputFile::peek() {
 }
 
 bool InputFile::keep() {
-    if (begin_ >= 0) return true;
+    if (can_rewind()) return true;
     // It has no name, so that it is gone when this program is.
     const std::unique_ptr<std::FILE, int (*)(std::FILE*)> copy(std::tmpfile(), std::fclose);
     std::string bytes;
@@ -113,10 +118,10 @@ bool TextFile::read(std::string& out, std::size_t bytes_max) {
         begin_ = 0;
         bytes_.clear();
         at_end_ = !file_.read(bytes_, SIZE_MAX);
-        if (encoding_) {
-            append_decoded(bytes_, *encoding_, text_);
-        } else {
-            at_end_ ? decoder_.finish(text_) : decoder_.decode(bytes_, text_);
+        at_end_ ? decoder_.finish(text_) : decoder_.decode(bytes_, text_);
+        if (const auto& fault = decoder_.fault()) {
+            if (file_.problem().empty()) file_.refuse(*fault);
+            at_end_ = true;
         }
     }
     if (ends_with_returns_) std::ranges::replace(text_, '\r', '\n');
@@ -126,11 +131,22 @@ bool TextFile::read(std::string& out, std::size_t bytes_max) {
     return count > 0;
 }
 
-void TextFile::rewind(std::optional<SingleByteEncoding> encoding, bool ends_with_returns) {
+std::string TextFile::peek() {
+    std::string text;
+    TextDecoder(encoding_, bad_bytes_).decode(file_.peek(), text);
+    return text;
+}
+
+bool TextFile::check() {
+    for (std::string piece; read(piece, SIZE_MAX);) piece.clear();
+    if (!file_.problem().empty()) return false;
+    rewind();
+    return true;
+}
+
+void TextFile::rewind() {
     file_.rewind();
-    encoding_ = encoding;
-    ends_with_returns_ = ends_with_returns;
-    decoder_ = {};
+    decoder_ = TextDecoder(encoding_, bad_bytes_);
     text_.clear();
     begin_ = 0;
     at_end_ = false;

@@ -1,7 +1,6 @@
 #pragma once
 // A file of any size, or standard input, read from its beginning on.
 
-#include "http/text/single_byte_text.hpp"
 #include "ledger/base/text_decoder.hpp"
 
 #include <atomic>
@@ -10,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace keyledger { inline namespace http {
 
@@ -26,6 +26,9 @@ public:
     const std::string& name() const { return name_; }
     // Why it can't be read; empty if it can.
     const std::string& problem() const { return problem_; }
+    // Set if the problem is that a TextFile found it invalid in its encoding.
+    const std::optional<EncodingFault>& encoding_fault() const { return encoding_fault_; }
+    void refuse(const EncodingFault& fault);
     // 0: nobody knows.
     std::uint64_t bytes() const;
     // Appends at most `bytes_max`; false at the end and when it can't be read.
@@ -35,6 +38,7 @@ public:
     // Makes sure that `rewind` works: what comes through a pipe is copied to a temporary file.
     // False, with a problem, where that fails.
     bool keep();
+    bool can_rewind() const { return begin_ >= 0; }
     // Back to where it began.
     void rewind();
     // Makes a read that waits for a pipe, and all later ones, return false. Any thread.
@@ -49,28 +53,36 @@ private:
     std::int64_t begin_ = -1;  // -1: it can't be read twice
     std::string ahead_;        // was read from the descriptor, and is still to be given
     std::string problem_;
+    std::optional<EncodingFault> encoding_fault_;
     std::atomic<bool> is_cancelled_ = false;
     std::string_view held_, unread_;
     const std::atomic<bool>* is_abandoned_ = nullptr;  // null unless the file is in memory
 };
 
-// The text of a file, whatever encoding of Unicode it is in, or in one that `read_as` names. The
-// file outlives it.
+// The text of a file, as a TextDecoder gives it. It ends at the first fault, which becomes the
+// problem of the file. The file outlives it.
 class TextFile {
 public:
-    explicit TextFile(InputFile& file) : file_(file) {}
+    explicit TextFile(InputFile& file, std::string encoding = {},
+                      BadBytes bad_bytes = BadBytes::refused)
+        : file_(file), encoding_(std::move(encoding)), bad_bytes_(bad_bytes) {}
 
     // Appends at most `bytes_max`; false at the end and when the file can't be read.
     bool read(std::string& out, std::size_t bytes_max);
-    // From the beginning, in that encoding from then on; nothing is Unicode. `ends_with_returns`:
-    // CR alone ends a line, as old Macs have it, and becomes LF.
-    void rewind(std::optional<SingleByteEncoding> encoding, bool ends_with_returns);
+    // The first KiB or so, before anything is read.
+    std::string peek();
+    // Reads to the end and rewinds. False if the file has a problem.
+    bool check();
+    void rewind();
+    // From now on, CR alone ends a line, as on old Macs, and becomes LF.
+    void end_lines_with_returns() { ends_with_returns_ = true; }
 
 private:
     InputFile& file_;
-    std::optional<SingleByteEncoding> encoding_;
+    std::string encoding_;
+    BadBytes bad_bytes_;
     bool ends_with_returns_ = false;
-    TextDecoder decoder_;
+    TextDecoder decoder_{encoding_, bad_bytes_};
     std::string bytes_, text_;  // `text_` waits to be read from `begin_` on
     std::size_t begin_ = 0;
     bool at_end_ = false;

@@ -17,8 +17,8 @@ struct NumberedLine {
 // byte-order marks that joining files leaves.
 std::vector<NumberedLine> numbered_lines(std::string_view text);
 
-// The lines of a file that hold anything, as UTF-8 and without blanks around them: whatever its
-// encoding and line ends, and however many empty lines were added.
+// The lines of a file's decoded_text that hold anything, without blanks around them: whatever its
+// line ends, and however many empty lines were added.
 std::vector<std::string> filled_lines(std::string_view file);
 
 }}  // namespace keyledger::ledger

@@ -1,6 +1,7 @@
 #include "ledger/log/checkpoint_file.hpp"
 
 #include "ledger/base/filled_lines.hpp"
+#include "ledger/base/text_decoder.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/log/file_owner.hpp"
 #include "ledger/proof/saved_note.hpp"
@@ -133,6 +134,8 @@ CheckpointFile read_checkpoint_file(const std::string& file, std::span<const Ver
     FileBytes read = read_regular_file(file, note_bytes_max);
     if (read.is_missing) return {};
     if (!read.status) return {.checkpoint = {}, .status = std::move(read.status)};
+    if (const std::string invalid = encoding_problem(read.bytes); !invalid.empty())
+        return {.checkpoint = {}, .status = LogFault{"read " + file + ": " + invalid}};
     auto checkpoint = open_checkpoint(as_signed(read.bytes), log);
     if (!checkpoint && filled_lines(read.bytes).empty())
         return {.checkpoint = {}, .status = LogFault{"read " + file + ": empty"}};
@@ -241,8 +244,12 @@ SigningKeyFile read_signing_key_file(const std::string& file) {
         return failed(read.status.error());
     }
     SigningKeyFile keys = parse_signing_keys(read.bytes);
+    if (!keys.key) {
+        const std::string invalid = encoding_problem(read.bytes);
+        keys.status = LogFault{"read " + file + ": not a signing key" +
+                               (invalid.empty() ? "" : ": " + invalid)};
+    }
     wipe(read.bytes);
-    if (!keys.key) keys.status = LogFault{"read " + file + ": not a signing key"};
     return keys;
 }
 

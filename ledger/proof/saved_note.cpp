@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::string_view dash = "\u2014";
 constexpr std::string_view byte_order_mark = "\ufeff";
-// What editors, mail and code page 1252 make of it.
-constexpr std::array<std::string_view, 5> dashes{dash, "\u2013", "--", "-", "\x97"};
+// What editors and mail make of it.
+constexpr std::array<std::string_view, 4> dashes{dash, "\u2013", "--", "-"};
 // A log's own checkpoint: origin, size and root.
 constexpr std::size_t checkpoint_lines = 3;
 

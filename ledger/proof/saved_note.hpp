@@ -7,9 +7,10 @@
 namespace keyledger { inline namespace ledger {
 
 // The note, or the text that ends in one, as it was signed. Undone is what changes on the way and
-// says nothing: the encoding, line ends, blanks and empty lines, quotation marks of mail, a line
-// that was broken at a space, and the spelling of the dash in front of a signature. A note
-// that nothing has changed is returned unchanged. For any other text the result is unspecified.
+// says nothing: a byte-order mark and its encoding, line ends, blanks and empty lines, quotation
+// marks of mail, a line that was broken at a space, and the spelling of the dash in front of a
+// signature. A note that nothing has changed is returned unchanged. For any other text the result
+// is unspecified.
 std::string as_signed(std::string_view saved);
 
 }}  // namespace keyledger::ledger

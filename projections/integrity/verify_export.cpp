@@ -2,6 +2,7 @@
 
 #include "ledger/backup/backup_manifest.hpp"
 #include "ledger/base/filled_lines.hpp"
+#include "ledger/base/text_decoder.hpp"
 #include "ledger/log/export_log.hpp"
 #include "ledger/log/export_partial.hpp"
 #include "ledger/proof/saved_note.hpp"
@@ -146,6 +147,10 @@ Opened open_export(const LocatedExport& located, const std::vector<VerifierKey>&
     if (manifest.is_missing) return failed(files.place + " is incomplete: it has no manifest.json");
     for (const FileBytes* file : {&lines, &note, &manifest}) {
         if (!file->status) return failed(file->status.error().what);
+    }
+    for (const auto& [name, file] : {std::pair{"/key", &lines}, {"/checkpoint", &note}}) {
+        if (const std::string invalid = encoding_problem(file->bytes); !invalid.empty())
+            return failed(files.place + name + ": " + invalid);
     }
     const auto own = parse_verifier_keys(lines.bytes);
     if (!own) return failed(files.place + "/key must contain only verifier keys");

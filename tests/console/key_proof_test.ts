@@ -127,7 +127,7 @@ function asRange(proof: ProofDocument, since: number, until: number): object {
 async function pagesOfText(text: string, step: number): Promise<unknown[] | Fault> {
   const pages = [];
   try {
-    for await (const page of pagesIn(new Blob([text]), step)) pages.push(page);
+    for await (const page of pagesIn(new Blob([text]), 'utf-8', step)) pages.push(page);
   } catch (error) {
     if (error instanceof ProofError) return error.fault;
     throw error;
@@ -358,6 +358,23 @@ export default run({
     for (const text of ['{}{', '{}}', '{},{}', '[{}]', '{"a":1,"a":2}', '{"a":}', '{"a}']) {
       isEqual(await pagesOfText(text, 3), 'format', text);
     }
+  },
+
+  'a saved file is in the chosen encoding, or refused with its line': async () => {
+    const read = async (bytes: string, encoding: string): Promise<unknown> => {
+      const file = new Blob([Uint8Array.from(bytes, (letter) => letter.charCodeAt(0))]);
+      try {
+        return (await pagesIn(file, encoding, 3).next()).value;
+      } catch (error) {
+        if (error instanceof ProofError) return `${error.fault} ${error.line}`;
+        throw error;
+      }
+    };
+    isEqual(await read('{\n"a":\n"Gy\xf5r"}', 'utf-8'), 'encoding 3');
+    isEqual(await read('{\n"a":\n"Gy\xf5r"}', 'windows-1250'), { a: 'Győr' });
+    isEqual(await read('{\0}\0', 'utf-8'), 'encoding 1');
+    isEqual(await read('{\0}\0', 'utf-16le'), {});
+    isEqual(await read('\xff\xfe{\0}\0', 'windows-1252'), {});
   },
 
   'an outdated seal does not make a proof that hides a revocation look recent': async () => {

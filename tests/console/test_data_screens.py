@@ -104,6 +104,8 @@ class Importing(JobCase):
 
         def upload(page: Page) -> None:
             page.locator("input[type=file]").set_input_files(file)
+            expect(page.locator(".banner.warn")).to_contain_text("CSV UTF-8")
+            page.locator("select:has([value=cp850])").select_option("windows-1252")
             expect(page.get_by_role("row", name="Sunset")).to_be_visible()
 
         binding = {"kind": "workspace", "id": "hostreach"}

@@ -104,8 +104,12 @@ class PagedProofs(BrowserCase):
                 expect(result).to_contain_text("This history can’t be trusted")
         times, whole = self.checked.times, self.checked.pages()
         ranged = self.checked.pages(f"uses=true&since={times[3]}&until={times[6]}")
-        for encoding in ("utf-8-sig", "utf-16", "utf-16-be", "cp1252"):
+        self.upload(page, json.dumps(whole[0], ensure_ascii=False), "cp1252")
+        expect(result).to_contain_text("Line 1 of the file is not valid text")
+        for encoding in ("utf-8-sig", "utf-16", "utf-16be", "windows-1252"):
             with self.subTest(encoding):
+                if encoding in ("utf-16be", "windows-1252"):
+                    page.get_by_label("Encoding").select_option(encoding)
                 self.upload(page, "".join(json.dumps(one, indent=1) for one in whole), encoding)
                 expect(result).to_contain_text(WHOLE)
                 self.upload(page, as_file(ranged), encoding)

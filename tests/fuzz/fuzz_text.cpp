@@ -5,6 +5,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/crc.hpp"
 #include "ledger/base/moment.hpp"
+#include "ledger/base/text_decoder.hpp"
 #include "ledger/values/address.hpp"
 #include "ledger/values/anchor.hpp"
 #include "ledger/values/identifiers.hpp"
@@ -143,6 +144,17 @@ void check_utf8(std::string_view text) {
     }
 }
 
+// A decoder gives only UTF-8, and the same verdict wherever the bytes are cut.
+void check_decoder(std::string_view bytes) {
+    TextDecoder decoder;
+    std::string text;
+    decoder.decode(bytes.substr(0, bytes.size() / 2), text);
+    decoder.decode(bytes.substr(bytes.size() / 2), text);
+    decoder.finish(text);
+    require(is_utf8(text) && !text.contains('\0'));
+    require(decoder.fault().has_value() != encoding_problem(bytes).empty());
+}
+
 }  // namespace
 
 }  // namespace keyledger
@@ -159,6 +171,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check_old_hash(text);
     check_bytes(text);
     check_utf8(text);
+    check_decoder(text);
     check_mentions(text);
     if (const auto id = trace_id_in(text)) require(is_trace_id(*id) && *id == text.substr(3, 32));
     return 0;

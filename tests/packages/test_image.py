@@ -27,6 +27,7 @@ from system import (
 
 IMAGE_USER = 10001
 NAME = f"keyledger-test-{os.getpid()}"
+IMPORT = "keys import /var/lib/keyledger/keys.csv --workspace zones --environment live --all"
 README = ROOT / "README.md"
 # What Kubernetes tells each container of a Service that is named keyledger.
 KUBERNETES = (
@@ -159,6 +160,13 @@ class Image(unittest.TestCase):
         root_key = "/var/lib/keyledger/root.key"
         for command in CALENDAR_QUOTA:
             output_of(*self.program, *command.split(), "--token-file", root_key)
+
+        # It has iconv's modules too: for UTF-16, and for an encoding that needs a second library.
+        for encoding, flags in (("utf-16", ()), ("euc-jp", ("--encoding", "euc-jp"))):
+            table = f"digest,name\n{os.urandom(32).hex()},日本\n"
+            (self.volume / "keys.csv").write_text(table, encoding)
+            (self.volume / "keys.csv").chmod(0o644)
+            output_of(*self.program, *IMPORT.split(), *flags, "--token-file", root_key)
 
         output_of(*self.runc, "kill", NAME, "TERM")
         self.assertEqual(server.wait(START_SECONDS), 0, self.log.read_text())

@@ -46,7 +46,6 @@ inline std::vector<std::pair<std::string, std::string>> savings_of(const std::st
             {"with a byte-order mark", "\ufeff" + text},
             {"in UTF-16", utf16_of("\ufeff" + text, ByteOrder::little)},
             {"in big-endian UTF-16", utf16_of("\ufeff" + text, ByteOrder::big)},
-            {"in UTF-16 without a mark", utf16_of(text, ByteOrder::little)},
             {"with the line ends of Windows", replaced(text, "\n", "\r\n")},
             {"with those made twice", replaced(text, "\n", "\r\r\n")},
             {"with the line ends of old Macs", replaced(text, "\n", "\r")},

@@ -24,14 +24,14 @@ struct ReadTable {
 };
 
 ReadTable read_table(const std::string& bytes, JsonValue defaults = json_object(),
-                     std::optional<SingleByteEncoding> encoding = {}) {
+                     const std::string& encoding = {}) {
     const TemporaryDirectory directory;
     InputFile file(directory.write("keys.csv", bytes));
-    TextFile text(file);
+    TextFile text(file, encoding);
     ImportFormat format({.defaults = std::move(defaults),
                          .exported_at = parse_rfc3339("2026-06-01T00:00:00Z").value()});
     ReadTable table;
-    table.first = read_first(file, text, format, encoding);
+    table.first = read_first(file, text, format);
     if (!table.first.problem.empty()) return table;
     table.part =
         ImportCutter([&](std::string& out) { return text.read(out, SIZE_MAX); }, format).next();
@@ -196,7 +196,7 @@ TEST_CASE("titles may stand above the names of the columns, and CR alone may end
               .first.problem.starts_with("1: its digest is not SHA-256"));
 }
 
-TEST_CASE("plain CSV is read in the encoding that its letters tell") {
+TEST_CASE("a table that is not UTF-8 is refused, unless the user names its encoding") {
     const auto [name, bytes, text] = GENERATE(table<std::string, std::string, std::string>({
         {"windows-1252", "J\xfcrgen M\xfcller", "J\u00fcrgen M\u00fcller"},
         {"windows-1252", "Jos\xe9 Mu\xf1oz \x96 \x80", "Jos\u00e9 Mu\u00f1oz \u2013 \u20ac"},
@@ -215,27 +215,26 @@ TEST_CASE("plain CSV is read in the encoding that its letters tell") {
          "Garc\x92"
          "a M\x9fller",
          "Garc\u00eda M\u00fcller"},
+        {"windows-1250", "Gy\xf5r", "Gy\u0151r"},
+        {"Windows-1253", "\xc1\xed\xed\xe1", "\u0391\u03bd\u03bd\u03b1"},
+        {"shift_jis", "\x93\xfa\x96\x7b", "\u65e5\u672c"},
         {"cp850", "M\x81ller", "M\u00fcller"},
     }));
     CAPTURE(name, text);
-    const ReadTable table = read_table("digest;name\r\n" + abc_digest + ";" + bytes + "\r\n");
+    const std::string saved = "digest;name\r\n" + abc_digest + ";" + bytes + "\r\n";
+    CHECK(read_table(saved).first.problem ==
+          "2: is not UTF-8: save the file as UTF-8 (in Excel as \"CSV UTF-8\"), or use --encoding");
+    const ReadTable table = read_table(saved, json_object(), name);
     CHECK(table.first.problem.empty());
     REQUIRE(table.keys.size() == 1);
     CHECK(table.text(0, "name") == text);
-    CHECK(table.first.notice.find("is read as " + name) != std::string::npos);
 }
 
-TEST_CASE("letters that tell no encoding are refused, unless the user names it") {
-    const std::string bytes =
-        "digest;name\r\n" + abc_digest + ";\x93\xfa\x96\x7b\x8c\xea\r\n";  // Shift JIS
-    CHECK(read_table(bytes).first.problem.starts_with("2: is not UTF-8"));
-    CHECK(read_table(bytes).first.problem.find("CSV UTF-8") != std::string::npos);
-    const std::string mixed =
-        "digest;name\r\n" + abc_digest + ";Zo\u00eb\r\n" + abc_digest + ";Jos\xe9\r\n";
-    CHECK(read_table(mixed).first.problem.starts_with("3: is not UTF-8, but other lines are"));
-    const std::string greek = "digest;name\r\n" + abc_digest + ";\xc1\xed\xed\xe1\r\n";
-    CHECK(read_table(greek, json_object(), parse_encoding("Windows-1253")).text(0, "name") ==
-          "\u0391\u03bd\u03bd\u03b1");
+TEST_CASE("the API's JSON in a file is refused before its first key if a later line is invalid") {
+    const std::string key = R"({"digest":")" + abc_digest + R"(","name":")";
+    const std::string saved = key + "a\"}\n" + key + "Jos\xe9\"}\n";
+    CHECK(read_table(saved).first.problem.starts_with("2: is not UTF-8"));
+    CHECK(read_table(saved, json_object(), "latin1").text(1, "name") == "Jos\u00e9");
 }
 
 TEST_CASE("a key without scopes is told from one whose list is empty by its own word") {

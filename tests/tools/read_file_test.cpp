@@ -29,4 +29,14 @@ TEST_CASE("a file's text is UTF-8 without a mark, and no longer than was asked f
     CHECK(read_file(file, 5).is_too_long);
 }
 
+TEST_CASE("a file that is not valid in its encoding gives no text") {
+    const TemporaryDirectory directory;
+    const std::string file = directory.write("text", "a\ncaf\xe9\n");
+    const FileText read = read_file(file, 100);
+    CHECK(read.is_invalid);
+    CHECK(read.text.empty());
+    CHECK(read.problem == "line 2 is not UTF-8: save the file as UTF-8");
+    CHECK(read_file(file, 100, TextDecoder("windows-1252")).text == "a\ncaf\u00e9\n");
+}
+
 }}  // namespace keyledger

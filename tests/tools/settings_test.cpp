@@ -47,7 +47,7 @@ TEST_CASE("a configuration file is the same one however it was saved") {
         CHECK(settings_of_file(bytes).threads == 3);
     }
     CHECK(problems_of_file("threads = 3\n# f\xfcr\n") ==
-          Texts{"2: is not UTF-8: save the file as UTF-8"});
+          Texts{" can't be read: line 2 is not UTF-8: save the file as UTF-8"});
     CHECK(problems_of_file("data = \u201c/x\u201d\n").at(0).ends_with(", not typographic ones"));
 }
 

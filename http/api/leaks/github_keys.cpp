@@ -55,6 +55,10 @@ std::optional<GithubKeys> read_key_file(const std::string& path, std::uintmax_t 
 }  // namespace
 
 std::optional<GithubKeys> GithubKeys::parse(std::string_view text, std::string& problem) {
+    if (const std::string invalid = encoding_problem(text); !invalid.empty()) {
+        problem = "can't be read: " + invalid;
+        return {};
+    }
     const std::optional<JsonValue> json = parse_answer(decoded_text(text));
     const JsonValue* const list =
         json && json->kind == JsonKind::object ? json->find("public_keys") : nullptr;

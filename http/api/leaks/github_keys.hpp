@@ -17,7 +17,7 @@ namespace keyledger { inline namespace http {
 
 class GithubKeys {
 public:
-    // The document of https://api.github.com/meta/public_keys/secret_scanning, in UTF-8 or UTF-16.
+    // The document of https://api.github.com/meta/public_keys/secret_scanning, as it was saved.
     // Nothing, and a problem, if it is anything else.
     static std::optional<GithubKeys> parse(std::string_view text, std::string& problem);
 

@@ -58,7 +58,7 @@ class Files(ApplyCase):
             (text + "webhooks: [{name: a, 'url:/hush': 1}]", ":9: .*unusual characters"),
             (text + "webhooks: [{name: a, urlFile: absent}]", ":9: urlFile: can't be read"),
             (text.replace("    name", "\tname"), ":3: .*tabs"),
-            (text.encode("latin-1"), ":3: .*not UTF-8"),
+            (text.encode("latin-1"), "line 3 is not UTF-8"),
             ('{"retention": {},\n"retention": {}}', ":2: .*already set in line 1"),
             ({"workspaces": [self.shop | {"prefix": "?"}]}, ":6: prefix"),
             ("retention: {}\n---\nretention: {}", ":3: .*already defined"),

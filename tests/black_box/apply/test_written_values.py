@@ -170,7 +170,7 @@ class WrittenValues(ApplyCase):
                 ("{}\r{}\r", "utf-8"),
                 ("{}\r\r\n{}", "utf-16"),
                 ("\ufeff{}\r\n\ufeff{}\n", "utf-8"),
-                ('"{}";;\n;;\n{}\u00a0\u200b\n', "utf-16-be"),
+                ('\ufeff"{}";;\n;;\n{}\u00a0\u200b\n', "utf-16-be"),
             )
         ):
             names = f"a{i}", f"b{i}"

@@ -21,9 +21,8 @@ def savings_of(text):
 
 
 def mailed(text):
-    """The same for signed notes: what mail programs, code pages and web pages do to them."""
+    """The same for signed notes: what mail programs and web pages do to them."""
     return {
-        "in code page 1252": text.encode("cp1252"),
         "quoted": "".join(f"> {line}\n" for line in text.splitlines()).encode(),
         "broken at a space": re.sub("(\u2014 [^ ]+) ", r"\1\n", text).encode(),
         "with two hyphens for the dash": text.replace("\u2014", "--").encode(),

@@ -289,9 +289,12 @@ class Folders(ExportCase):
         rows[-4:-1] = reversed(rows[-4:-1])
         with path.open("w", encoding="cp1252") as file:
             csv.writer(file, delimiter=";", quoting=csv.QUOTE_ALL).writerows(rows)
-        self.check(path.parent, self.export)
+        refusal = self.check(path.parent, self.export, status=INTEGRITY)
+        self.assertRegex(refusal, r"inventory\.csv .*line \d+ is not UTF-8.*--encoding")
+        named = (path.parent, self.export, "--encoding", "windows-1252")
+        self.check(*named)
         path.write_bytes(path.read_bytes().replace(b'"revoked"', b'"active"'))
-        self.assertIn(self.keys[2].id, self.check(path.parent, self.export, status=INTEGRITY))
+        self.assertIn(self.keys[2].id, self.check(*named, status=INTEGRITY))
 
     def test_filters_and_bound_callers_need_the_auditors_flags(self):
         scopes = ["keys:read", "events:read"]

@@ -98,7 +98,7 @@ class Paging(Verdicts, ReportCase):
         path = saved(self.server, self.pages)
         path.write_bytes(path.read_bytes()[:-9])
         self.assertIn("after page 3 is cut off", verified(self.server, path).stderr)
-        for encoding in ("utf-8", "utf-8-sig", "utf-16", "cp1252"):
+        for encoding in ("utf-8", "utf-8-sig", "utf-16"):
             texts = [json.dumps(page, indent=1, ensure_ascii=False) for page in self.pages]
             path.write_bytes(b"".join(text.encode(encoding) for text in texts))
             self.assertIn("exactly 8 events", verified(self.server, path).stdout, encoding)

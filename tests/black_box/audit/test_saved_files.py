@@ -4,6 +4,7 @@ import json
 import shutil
 
 from harness.program import eventually, run_program
+from harness.terminal import USAGE
 
 from audit.auditor import INTEGRITY, AuditCase, run_script, run_script_process
 from audit.savings import mailed, savings_of
@@ -78,11 +79,40 @@ class SavedFiles(AuditCase):
             for kept in self.saved(some_of(savings_of(text))):
                 self.expect_exit(self.verdicts_on_checkpoint(kept), INTEGRITY)
 
-    def verdicts_on_proof(self, file):
+    def verdicts_on_proof(self, file, *flags):
+        flags = ("--key", self.vkey, *flags)
         return {
-            "audit verify": run_program("audit", "verify", "--file", file, "--key", self.vkey),
-            "verify_export.py": run_script("--key", self.vkey, file),
+            "audit verify": run_program("audit", "verify", "--file", file, *flags),
+            "verify_export.py": run_script(*flags, file),
         }
+
+    def expect_refusal(self, results, words):
+        self.expect_exit(results, INTEGRITY)
+        for command, result in results.items():
+            self.assertIn(words, result.stdout + result.stderr, command)
+
+    def test_an_encoding_without_a_mark_must_be_named(self):
+        for text in (self.receipt, self.proof):
+            line = text[: text.index("\u2014")].count("\n") + 1
+            for encoding, words in (
+                ("windows-1252", f"line {line} is not UTF-8: save the file as UTF-8, or use --enc"),
+                ("utf-16le", "line 1 has a NUL byte"),
+            ):
+                with self.subTest(encoding):
+                    self.file.write_bytes(text.encode(encoding))
+                    self.expect_refusal(self.verdicts_on_proof(self.file), words)
+                    self.expect_exit(self.verdicts_on_proof(self.file, "--encoding", encoding), 0)
+        self.file.write_bytes(self.receipt.encode("cp1252"))
+        verify = ("audit", "verify-receipt", "--key", self.vkey, self.file)
+        self.expect_refusal({"plain": run_program(*verify)}, "or use --encoding")
+        self.expect_exit({"named": run_program(*verify, "--encoding", "cp1252")}, 0)
+        unknown = ("--key", self.vkey, self.file, "--encoding", "ansi-ish")
+        self.expect_exit({"program": run_program("audit", "verify-receipt", *unknown)}, USAGE)
+        self.expect_exit({"script": run_script_process(*unknown)}, USAGE)
+
+    def test_a_kept_checkpoint_in_a_code_page_is_refused_with_the_cause(self):
+        self.file.write_bytes(self.checkpoint.encode("cp1252"))
+        self.expect_refusal(self.verdicts_on_checkpoint(self.file), "line 5 is not UTF-8")
 
     def test_a_receipt_is_the_same_one_and_a_changed_one_is_none(self):
         def verdicts(file):
@@ -95,8 +125,7 @@ class SavedFiles(AuditCase):
             self.expect_exit(verdicts(file), INTEGRITY)
 
     def test_a_proof_of_a_keys_history_is_the_same_one(self):
-        in_1252 = {"in code page 1252": self.proof.encode("cp1252")}
-        for file in self.saved(savings_of(self.proof + "\n") | in_1252):
+        for file in self.saved(savings_of(self.proof + "\n")):
             self.expect_exit(self.verdicts_on_proof(file), 0)
         size = json.loads(self.proof)["size"]
         changed = self.proof.replace(f"\\n{size}\\n", f"\\n{size + 1}\\n")

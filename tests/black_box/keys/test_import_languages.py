@@ -53,6 +53,7 @@ class ImportLanguages(TerminalCase):
             ("digest,name\nHASH,a,b\n", "tiene 3 celdas, pero la primera línea tiene 2"),
             ('{"digest": "HASH",}\n', "tiene una coma de más en la línea 1"),
             ("digest,name\n", "no contiene claves"),
+            ("digest,name\nHASH,\0\n", "tiene un byte NUL"),
             (f"digest,name\nHASH,{'n' * 999}\n", "caracteres"),
         ):
             with self.subTest(said):

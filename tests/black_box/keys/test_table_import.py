@@ -20,13 +20,17 @@ class TableImport(TerminalCase):
         for encoding, separator in (("utf-8-sig", ","), ("cp1252", ";"), ("utf-16", "\t")):
             token = secrets.token_hex(20)
             table = f"Token,Name\r\n\r\n{token},Müller\r\n".replace(",", separator).encode(encoding)
-            plan = self.expect(self.send(slug, table, dryRun=True))
+            named = {}
+            if encoding == "cp1252":
+                self.assertIn("3: is not UTF-8", self.expect(self.send(slug, table), 400)["detail"])
+                named = {"encoding": encoding}
+            plan = self.expect(self.send(slug, table, dryRun=True, **named))
             self.assertEqual((plan["problems"], plan["sample"][0]["name"]), ([], "Müller"))
             self.assertNotIn(token, str(plan))
             self.assertNotEqual(self.code(token), "valid")
-            self.assertEqual(self.expect(self.send(slug, table))["keys"], 1)
+            self.assertEqual(self.expect(self.send(slug, table, **named))["keys"], 1)
             self.assertEqual(self.code(token, scopes=["a:read"]), "valid")
-            self.assertEqual(self.expect(self.send(slug, table))["thereBefore"], 1)
+            self.assertEqual(self.expect(self.send(slug, table, **named))["thereBefore"], 1)
 
     def test_an_owner_from_our_own_csv_is_read_back_and_a_token_stays(self) -> None:
         token = secrets.token_hex(20) + "|'=1"

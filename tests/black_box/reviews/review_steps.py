@@ -87,7 +87,8 @@ class ReviewSteps:
         path = self.server.directory / "review.json"
         path.write_text(text, encoding)
         key = ("--key", self.root.get("/v1/ledger/key").body.decode().strip())
-        return run_script(*key, path), run_program("audit", "verify", *key, "--file", path)
+        flags = (*key, "--encoding", encoding) if encoding == "cp1252" else key
+        return run_script(*flags, path), run_program("audit", "verify", *flags, "--file", path)
 
     def verifies(self, text, words, encoding="utf-8"):
         for result in self.verdicts(text, encoding):

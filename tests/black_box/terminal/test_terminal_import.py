@@ -335,8 +335,11 @@ class Import(TerminalCase):
         slug = self.workspace()
         path = self.table("Name;Gültig bis;Gesperrt", "Jürgen;31.12.2099;FALSCH",
                           "Zoë;01.02.2099;WAHR", encoding="cp1252")
-        result = self.run_import(path, slug, "--environment", "live", "--scopes", "leads:read")
-        self.assertIn("read as windows-1252", result.stderr)
+        flags = ("--environment", "live", "--scopes", "leads:read")
+        result = self.run_import(path, slug, *flags, status=ERROR)
+        self.assertRegex(result.stderr, f"{path}:1: is not UTF-8: .*--encoding .nothing was")
+        self.run_import(path, slug, *flags, "--encoding", "UTF-8//IGNORE", status=USAGE)
+        self.run_import(path, slug, *flags, "--encoding", "windows-1252")
         (key,) = self.many("keys", "list", "--workspace", slug)
         self.assertEqual((key["name"], key["expiresAt"]), ("Jürgen", "2099-12-31T00:00:00.000Z"))
 
@@ -345,10 +348,11 @@ class Import(TerminalCase):
         rows = ["Jürgen;03/04/2099;a:b"] * 10_000 + ["Zoë;31/12/2099;no scope!"]
         path = self.table("name;expires;scopes", *rows, encoding="cp1252")
         path.write_bytes(b"API keys;;\r\n" + path.read_bytes())
-        result = self.run_import(path, slug, "--environment", "live", status=ERROR)
+        flags = ("--environment", "live", "--encoding", "windows-1252")
+        result = self.run_import(path, slug, *flags, status=ERROR)
         self.assertIn(f"{path}:10003: /scopes/", result.stderr)
         path.write_bytes(path.read_bytes().replace(b"no scope!", b"a:b"))
-        result = self.run_import(path, slug, "--environment", "live", "--resume")
+        result = self.run_import(path, slug, *flags, "--resume")
         self.assertEqual(json.loads(result.stdout)["resumedAfter"], 10_000)
         keys = self.many("keys", "list", "--workspace", slug)
         self.assertEqual(len(keys), 10_001)

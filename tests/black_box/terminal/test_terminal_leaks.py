@@ -78,7 +78,7 @@ class LeakReports(TerminalCase):
             "UTF-8 with a mark": lambda text: text.encode("utf-8-sig"),
             "UTF-16": lambda text: text.encode("utf-16"),
             "UTF-16 BE": lambda text: codecs.BOM_UTF16_BE + text.encode("utf-16-be"),
-            "UTF-16 without a mark": lambda text: text.encode("utf-16-le"),
+            "UTF-32": lambda text: text.encode("utf-32"),
             "Windows-1252": lambda text: text.encode("cp1252"),
         }
         for name, encode in encoders.items():

@@ -74,7 +74,8 @@ class Scanners(TerminalCase):
             (reports.gitleaks_junit(found)[:60], "cut off"),
             (gzip.compress(whole.encode()), "gzip"),
             (bz2.compress(whole.encode()), "bzip2"),
-            (whole.encode("utf-32"), "binary"),
+            (whole.encode("utf-16-le"), "binary"),
+            ("scan\n".encode("utf-16") + 2 * found[0].encode(), "line 2 is not UTF-16LE"),
             (b"scan started\n" + whole.encode("utf-16"), "binary"),
         ):
             with self.subTest(content[:30]):

@@ -1,5 +1,6 @@
 #include "ledger/log/checkpoint_file.hpp"
 
+#include "ledger/base/text_decoder.hpp"
 #include "tests/support/randomness.hpp"
 #include "tests/support/savings.hpp"
 
@@ -229,7 +230,9 @@ TEST_CASE("a signing key file damaged at any byte or cut at any length is a faul
             CHECK_FALSE(read.key);
             REQUIRE(read.status.has_error());
             // What is wrong is said; what was read is not.
-            CHECK(read.status.error().what == "read " + file + ": not a signing key");
+            const std::string invalid = encoding_problem(content);
+            const std::string cause = invalid.empty() ? "" : ": " + invalid;
+            CHECK(read.status.error().what == "read " + file + ": not a signing key" + cause);
         }
     }
     put(file, bytes + bytes);

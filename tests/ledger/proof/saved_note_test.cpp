@@ -61,7 +61,7 @@ TEST_CASE("what was signed is the same after it was mailed or copied from a page
         // Too long for a line of mail.
         const std::string broken = replaced(text, "extra YW4", "extra\nYW4");
         CHECK(as_signed(replaced(broken, "log.example/one ", "log.example/one \n")) == text);
-        for (const char* dash : {"-", "--", "\u2013", "\x97"}) {
+        for (const char* dash : {"-", "--", "\u2013"}) {
             CAPTURE(dash);
             CHECK(as_signed(replaced(text, "\u2014", dash)) == text);
         }

@@ -1,4 +1,3 @@
-#include "ledger/base/bytes.hpp"
 #include "tools/keyledger/apply/documents.hpp"
 
 #include <yaml.h>
@@ -147,8 +146,7 @@ private:
         if (!parser_.problem) throw std::bad_alloc();
         std::string what = parser_.problem;
         if (parser_.error == YAML_READER_ERROR)
-            throw SourceMistake(line_of_offset(text_, parser_.problem_offset),
-                                is_utf8(text_) ? what : "the file is not UTF-8; save it as UTF-8");
+            throw SourceMistake(line_of_offset(text_, parser_.problem_offset), what);
         if (parser_.context)
             what += std::string(" ") + parser_.context + " from line " +
                     std::to_string(parser_.context_mark.line + 1);

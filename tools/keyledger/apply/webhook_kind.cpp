@@ -3,7 +3,6 @@
 
 #include "http/api/webhooks/webhook_body.hpp"
 #include "http/requests/read_only.hpp"
-#include "ledger/base/bytes.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
 #include "tools/keyledger/apply/planner.hpp"
 #include "tools/keyledger/commands/webhook_headers.hpp"
@@ -20,7 +19,6 @@ namespace {
 Result<JsonValue, std::string> read_url_file(const std::string& path) {
     const FileText file = read_token_file(path);
     if (!file.problem.empty()) return "can't be read: " + file.problem;
-    if (!is_utf8(file.text)) return "is not UTF-8";
     if (has_placeholder(file.text)) print_error(path + placeholder_warning);
     return json_text(file.text);
 }

@@ -252,9 +252,12 @@ ExitCode run_audit_verify(const CommandLine& line) {
     if ((line.has("since") || line.has("until")) &&
         (data || std::filesystem::is_directory(*file, error)))
         return say(line, "--since and --until are only for the proof of a key", ExitCode::usage);
-    if (line.has("archive") &&
-        (data || is_bucket_url(*file) || std::filesystem::is_directory(*file, error)))
-        return say(line, "--archive is only for a receipt, a proof or a review", ExitCode::usage);
+    for (const std::string flag : {"archive", "encoding"}) {
+        if (line.has(flag) &&
+            (data || is_bucket_url(*file) || std::filesystem::is_directory(*file, error)))
+            return say(line, "--" + flag + " is only for a receipt, a proof or a review",
+                       ExitCode::usage);
+    }
     return data ? verify_data(line, *data, std::move(*keys))
                 : verify_audit_file(line, *file, *keys);
 }

@@ -39,6 +39,13 @@ ExitCode verify_key_proof(const CommandLine& line, const InputFile& input, JsonS
 ExitCode verify_review_file(const CommandLine& line, const InputFile& input, JsonSequence& texts,
                             const std::vector<VerifierKey>& keys);
 
+// A checkpoint that the user has kept in a file, as it was signed.
+Result<std::string, Failure> read_kept_note(const std::string& file);
+// The name after --encoding; empty without that flag.
+Result<std::string, Failure> encoding_given(const CommandLine& line);
+// For a file with a problem. Invalid text fails the verification, as any other damage does.
+Failure unread_failure(const InputFile& file);
+
 // Reads --since and --until. Returns nothing, after saying why, if they aren't a range.
 std::optional<CheckTimes> check_times_given(const CommandLine& line);
 

@@ -106,8 +106,9 @@ ExitCode verify_receipt(const CommandLine& line, const std::string& file, std::s
 
 // What is longer than a proof can be is none.
 ExitCode say_not_read(const CommandLine& line, const std::string& file, const FileText& read) {
-    return say(line, file + " can't be read: " + read.problem,
-               read.is_too_long ? ExitCode::integrity : ExitCode::error);
+    return say(line,
+               file + " can't be read: " + read.problem + (read.is_invalid ? or_name_encoding : ""),
+               read.is_too_long || read.is_invalid ? ExitCode::integrity : ExitCode::error);
 }
 
 }  // namespace
@@ -133,12 +134,15 @@ ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
     }
     if (keys.empty())
         return say(line, "to verify a receipt or a proof, give --key VKEY", ExitCode::usage);
+    const auto encoding = encoding_given(line);
+    if (!encoding) return say(line, encoding.error());
     InputFile input(file);
-    TextFile decoded(input);
+    TextFile decoded(input, *encoding);
     const auto read_more = [&](std::string& out) { return decoded.read(out, bundle_bytes_max); };
     std::string text;
     while (text.size() <= receipt_bytes_max && read_more(text)) {
     }
+    if (!input.problem().empty()) return say(line, unread_failure(input));
     const std::size_t begin = text.find_first_not_of(blanks);
     if (begin != text.npos && text[begin] == '{') {
         JsonSequence pages(std::move(text), read_more, bundle_bytes_max);
@@ -152,8 +156,6 @@ ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
                        "other, not as a JSON array",
                    ExitCode::integrity);
     }
-    if (!input.problem().empty())
-        return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
     if (text.size() > receipt_bytes_max)
         return say(line, file + " is not a proof, and longer than a receipt", ExitCode::integrity);
     if (begin == text.npos) return say(line, file + " is empty", ExitCode::integrity);
@@ -173,7 +175,9 @@ ExitCode run_audit_verify_receipt(const CommandLine& line) {
     if (keys->empty() || line.arguments.size() != 1)
         return say(line, "give --key VKEY and one file", ExitCode::usage);
     const std::string& file = line.arguments.front();
-    const FileText read = read_file(file, receipt_bytes_max);
+    const auto encoding = encoding_given(line);
+    if (!encoding) return say(line, encoding.error());
+    const FileText read = read_file(file, receipt_bytes_max, TextDecoder(*encoding));
     if (!read.problem.empty()) return say_not_read(line, file, read);
     return verify_receipt(line, file, read.text, *keys);
 }

@@ -3,8 +3,6 @@
 #include "http/reports/audit_bundle.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/moment.hpp"
-#include "ledger/log/descriptor.hpp"
-#include "ledger/proof/saved_note.hpp"
 #include "projections/export/value_json.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/audit/file_trust.hpp"
@@ -107,9 +105,7 @@ Result<std::string, Failure> compare_with_kept(const CommandLine& line, const st
                                                const std::vector<VerifierKey>& keys) {
     const auto file = line.value("checkpoint");
     if (!file) return std::string();
-    const FileBytes read = read_regular_file(*file, note_bytes_max);
-    if (!read.status) return Failure{read.status.error().what, ExitCode::error};
-    const std::string note = as_signed(read.bytes);
+    const std::string note = TRY(read_kept_note(*file));
     const bool is_linked = line.has("archive");  // by trust_for_file()
     const auto kept = unverified_checkpoint(note);
     if (!kept || (!is_linked && !open_checkpoint(note, keys)))
@@ -211,8 +207,7 @@ ExitCode verify_key_proof(const CommandLine& line, const InputFile& input, JsonS
     const auto trust = trust_for_file(line, {file, first_checkpoint(pages)}, keys);
     if (!trust) return say(line, trust.error());
     const auto checked = verify_pages(input, pages, trust->keys);
-    if (!input.problem().empty())
-        return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
+    if (!input.problem().empty()) return say(line, unread_failure(input));
     if (!checked) return say(line, checked.error(), verdict_code(checked.error()));
     const KeyProofResult& result = *checked;
     if (demands.key && result.key != *demands.key)

@@ -72,15 +72,16 @@ std::string sha256_of_file(const std::string& path) {
 
 // The parser knows the head of a JSON document only after all rows. Unless the file was saved
 // again, its first line has the head. The comparison checks the whole document later.
-ReportCells saved_head_of(const std::string& path) {
+ReportCells saved_head_of(const std::string& path, const std::string& encoding) {
     std::string start;
-    if (path.ends_with(".json")) InputFile(path).read(start, std::size_t{64} * 1024);
+    if (InputFile file(path); path.ends_with(".json"))
+        TextFile(file, encoding).read(start, std::size_t{64} * 1024);
     if (const std::size_t end = start.find(",\n\"items\":["); end != start.npos) {
         ReportParser parser(false);
         parser.add(start.substr(0, end) + "}");
         if (parser.problem.empty() && !parser.head.empty()) return parser.head;
     }
-    return SavedReport(path).find_head();
+    return SavedReport(path, encoding).find_head();
 }
 
 // Nothing in the folder is trusted: it only says which reports to recompute, and as of when.
@@ -92,6 +93,7 @@ public:
 
     Result<void, Failure> run() {
         TRY(list_files());
+        TRY(check_encodings());
         TRY(read_heads());
         ExportView view = TRY(read_checkpoints());
         std::vector<KeptCheckpoint> kept{{path_of("checkpoint"), view.checkpoint}};
@@ -140,6 +142,10 @@ public:
 private:
     std::string path_of(const std::string& file) const { return folder_.path + "/" + file; }
 
+    std::string encoding_of(const std::string& file) const {
+        return cell_at(folder_.encodings, file);
+    }
+
     std::string noted_in_index(const std::string& name) const {
         return listed_.contains("checkpoint") ? cell_at(listed_.at("checkpoint"), name) : "";
     }
@@ -174,7 +180,7 @@ private:
     }
 
     Result<void, Failure> read_index(std::vector<std::pair<std::string, std::string>>& faults) {
-        SavedReport index(path_of("index.json"));
+        SavedReport index(path_of("index.json"), {});
         for (std::size_t count = 1; auto entry = index.next_row(); ++count) {
             if (count > listed_files_max) {
                 return Failure{
@@ -194,6 +200,22 @@ private:
         return {};
     }
 
+    // What is still as it was written is not in the encoding that an editor gave the other files.
+    Result<void, Failure> check_encodings() {
+        const std::string named = TRY(encoding_given(line_));
+        for (const std::string& name : files_) {
+            if (!report_in_file(name) && name != "proof.json") continue;
+            const auto listed = listed_.find(name);
+            if (!named.empty() && listed != listed_.end() &&
+                sha256_of_file(path_of(name)) != cell_at(listed->second, "sha256"))
+                folder_.encodings[name] = named;
+            InputFile file(path_of(name));
+            if (!TextFile(file, encoding_of(name)).check() && file.encoding_fault())
+                return unread_failure(file);
+        }
+        return {};
+    }
+
     Result<void, Failure> read_heads() {
         const auto add = [&](const std::string& file) {
             if (const ReportKind* kind = report_in_file(file)) reports_.emplace(kind, file);
@@ -204,7 +226,8 @@ private:
         for (const auto& [kind, file] : reports_) {
             if (file.ends_with(".txt"))
                 return Failure{file + " is a table, which can't be verified: ask for JSON or CSV"};
-            if (files_.contains(file)) folder_.head.merge(saved_head_of(path_of(file)));
+            if (files_.contains(file))
+                folder_.head.merge(saved_head_of(path_of(file), encoding_of(file)));
         }
         if (!cell_at(folder_.head, "filters.address").empty())
             return Failure{"an export has no addresses to filter by"};
@@ -284,7 +307,10 @@ private:
     }
 
     Result<ExportView, Failure> read_checkpoints() {
-        const std::string note = as_signed(read_small("checkpoint")), keys = read_small("key");
+        const std::string saved = read_small("checkpoint"), keys = read_small("key");
+        if (const std::string invalid = encoding_problem(saved); !invalid.empty())
+            return Failure{path_of("checkpoint") + ": " + invalid, ExitCode::integrity};
+        const std::string note = as_signed(saved);
         ExportView view{note, note, parse_verifier_keys(keys).value_or(std::vector<VerifierKey>())};
         if (view.keys.empty() || !open_checkpoint(note, view.keys)) {
             return Failure{
@@ -297,7 +323,7 @@ private:
         if (reports_.size() > 1 || reports_.begin()->first->subject.empty()) return view;
         if (!expect("proof.json"))
             return Failure{"the report needs its proof", ExitCode::integrity};
-        auto proof = read_folder_proof(path_of("proof.json"), view.keys);
+        auto proof = read_folder_proof(path_of("proof.json"), encoding_of("proof.json"), view.keys);
         if (!proof) return Failure{"proof.json: " + proof.error(), verdict_code(proof.error())};
         options_.subject = proof->subject;
         view.end = proof->checkpoint;

@@ -46,10 +46,9 @@ ExitCode verify_review_file(const CommandLine& line, const InputFile& input, Jso
                        ExitCode::usage);
     }
     auto read = read_saved_review(input, texts);
+    if (!input.problem().empty()) return say(line, unread_failure(input));
     if (!read) return say(line, file + " " + read.error(), ExitCode::integrity);
     std::vector<JsonValue>& documents = *read;
-    if (!input.problem().empty())
-        return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
     if (!texts.problem().empty())
         return say(line, file + ": the text " + texts.problem(), ExitCode::integrity);
     const JsonValue* note =

@@ -24,14 +24,33 @@ Result<FileTrust, Failure> trust_for_file(const CommandLine& line, const KeptChe
                                  signer_lines(checked.signers, keys)};
 }
 
+Result<std::string, Failure> read_kept_note(const std::string& file) {
+    const FileBytes read = read_regular_file(file, note_bytes_max);
+    if (!read.status) return Failure{read.status.error().what, ExitCode::error};
+    if (const std::string invalid = encoding_problem(read.bytes); !invalid.empty())
+        return Failure{file + " can't be read: " + invalid, ExitCode::integrity};
+    return as_signed(read.bytes);
+}
+
+Result<std::string, Failure> encoding_given(const CommandLine& line) {
+    const auto name = line.value("encoding");
+    if (name && !is_known_encoding(*name)) return Failure{unknown_encoding_text, ExitCode::usage};
+    return name.value_or("");
+}
+
+Failure unread_failure(const InputFile& file) {
+    const std::string text = file.name() + " can't be read: " + file.problem();
+    if (!file.encoding_fault()) return {text, ExitCode::error};
+    return {text + or_name_encoding, ExitCode::integrity};
+}
+
 Result<ExportVerification, Failure> verify_export_with(const CommandLine& line,
                                                        const std::string& place,
                                                        ExportTrust trust) {
     const ExportSource source = TRY(open_export_source(place, line));
     if (const auto kept = line.value("checkpoint")) {
-        const FileBytes read = read_regular_file(*kept, note_bytes_max);
-        if (!read.status) return Failure{read.status.error().what, ExitCode::error};
-        trust.kept.push_back({.file = *kept, .note = as_signed(read.bytes)});
+        std::string note = TRY(read_kept_note(*kept));
+        trust.kept.push_back({.file = *kept, .note = std::move(note)});
     }
     ProgressLine progress;
     ExportVerification checked = verify_export(source.files, trust, progress_on(progress));

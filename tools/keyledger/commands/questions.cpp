@@ -202,7 +202,6 @@ ExitCode verify_token(Api& api) {
     body.amounts("meter", "meters");
     body.truth("durable", "durable");
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    if (!is_utf8(token.text)) return api.fail("the token is not UTF-8", ExitCode::error);
     const HttpCall call = api.call("POST", "/v1/verify", body.text());
     if (api.prints_curl()) return api.print_curl(call);
     const HttpAnswer answer = api.ask(call);

@@ -1,7 +1,6 @@
 #include "tools/keyledger/commands/webhook_headers.hpp"
 
 #include "http/wire/allowed_characters.hpp"
-#include "ledger/base/bytes.hpp"
 #include "ledger/base/filled_lines.hpp"
 #include "tools/keyledger/input/placeholder.hpp"
 #include "tools/keyledger/input/read_file.hpp"
@@ -26,7 +25,6 @@ Result<std::vector<HttpHeader>, std::string> read_colon_lines(const std::string&
     const FileText file = path == "-" ? read_descriptor(STDIN_FILENO, headers_file_bytes_max)
                                       : read_file(path, headers_file_bytes_max);
     if (!file.problem.empty()) return "can't be read: " + file.problem;
-    if (!is_utf8(file.text)) return "is not UTF-8";
     if (has_placeholder(file.text)) print_error(path + placeholder_warning);
     std::vector<HttpHeader> lines;
     for (const auto& [number, text] : numbered_lines(file.text)) {

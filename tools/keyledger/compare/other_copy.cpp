@@ -98,6 +98,7 @@ Result<void, Failure> read_other_export(const std::string& name, const TakeOther
         if (searched > exported_line_bytes_max)
             return above_limit(number + 1, exported_line_bytes_max, "bytes");
         more = text.read(rest, read_bytes_at_once);
+        if (!file.problem().empty()) return Failure{name + " can't be read: " + file.problem()};
         if (!more) rest += '\n';
         std::size_t begin = 0;
         for (std::size_t end = searched; (end = rest.find('\n', end)) != rest.npos; begin = ++end) {
@@ -116,7 +117,6 @@ Result<void, Failure> read_other_export(const std::string& name, const TakeOther
         }
         rest.erase(0, begin);
     }
-    if (!file.problem().empty()) return Failure{name + " can't be read: " + file.problem()};
     if (!has_events) return Failure{name + " is empty, so nothing was compared"};
     return {};
 }

@@ -6,7 +6,6 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/moment.hpp"
-#include "ledger/base/text_decoder.hpp"
 #include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/import/import_state.hpp"
 #include "tools/keyledger/import/kong_file.hpp"
@@ -19,6 +18,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <utility>
 
 namespace keyledger { inline namespace tools {
 
@@ -177,9 +177,9 @@ Called<> import_named_file(Api& api, ImportOptions& options) {
     InputFile file(options.file_name);
     ImportCommand command(api, options.file_name);
     ProgressLine progress;
-    if (!file.problem().empty() || !is_kong_configuration(decoded_text(file.peek())))
+    if (!file.problem().empty() || !is_kong_configuration(TextFile(file, options.encoding).peek()))
         return run_import(api, options, file, command, progress);
-    const std::string keys = TRY(kong_key_lines(file));
+    const std::string keys = TRY(kong_key_lines(file, std::exchange(options.encoding, {})));
     const std::atomic<bool> is_abandoned = false;
     InputFile converted(keys, is_abandoned);
     return run_import(api, options, converted, command, progress);

@@ -163,14 +163,17 @@ Called<std::string> kong_lines_of(KongEntities& entities, const std::string& nam
 
 }  // namespace
 
-Called<std::string> kong_key_lines(InputFile& file) {
+Called<std::string> kong_key_lines(InputFile& file, const std::string& encoding) {
     const std::string& name = file.name();
     constexpr std::size_t bytes_max = kong_file_mib_max << 20U;
-    TextFile reader(file);
+    TextFile reader(file, encoding);
     std::string text;
     while (text.size() <= bytes_max && reader.read(text, bytes_max)) {
     }
-    if (!file.problem().empty()) return call_failure(name + ": can't be read: " + file.problem());
+    if (!file.problem().empty()) {
+        return call_failure(name + ": can't be read: " + file.problem() +
+                            (file.encoding_fault() ? or_name_encoding : ""));
+    }
     if (text.size() > bytes_max) {
         return call_failure(name + ": Kong's declarative configuration can have at most " +
                             std::to_string(kong_file_mib_max) + " MiB" + use_admin_api);

@@ -12,6 +12,6 @@ namespace keyledger { inline namespace tools {
 // which the file has the credential, so that messages point to the right place. The consumer's ACL
 // groups and plugins become the columns `acls` and `plugins`, which stop an import until the user
 // has decided about them. No failure quotes a token.
-Called<std::string> kong_key_lines(InputFile& file);
+Called<std::string> kong_key_lines(InputFile& file, const std::string& encoding);
 
 }}  // namespace keyledger::tools

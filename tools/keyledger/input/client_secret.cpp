@@ -7,6 +7,7 @@ namespace keyledger { inline namespace tools {
 
 Result<ClientSecretFile, std::string> read_client_secret_file(const std::string& path) {
     const FileText read = read_file(path, token_file_bytes_max);
+    if (read.is_invalid) return "can't be read: " + read.problem;
     if (!read.problem.empty()) return "is missing, unreadable or larger than 4 KiB";
     const std::vector<NumberedLine> lines = numbered_lines(read.text);
     ClientSecretFile file;

@@ -1,7 +1,5 @@
 #include "tools/keyledger/input/read_file.hpp"
 
-#include "ledger/base/text_decoder.hpp"
-
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -11,6 +9,7 @@
 #include <cerrno>
 #include <cstring>
 #include <deque>
+#include <utility>
 
 namespace keyledger { inline namespace tools {
 namespace {
@@ -31,15 +30,15 @@ std::size_t known_bytes_left(int descriptor) {
 
 }  // namespace
 
-FileText read_file(const std::string& path, std::size_t bytes_max) {
+FileText read_file(const std::string& path, std::size_t bytes_max, TextDecoder decoder) {
     const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
     if (descriptor < 0) return {.text = {}, .problem = std::strerror(errno)};
-    FileText result = read_descriptor(descriptor, bytes_max);
+    FileText result = read_descriptor(descriptor, bytes_max, std::move(decoder));
     ::close(descriptor);
     return result;
 }
 
-FileText read_descriptor(int descriptor, std::size_t bytes_max) {
+FileText read_descriptor(int descriptor, std::size_t bytes_max, TextDecoder decoder) {
     if (known_bytes_left(descriptor) > bytes_max) return too_long(bytes_max, "bytes");
     // One growing string would need three times the limit before the limit is reached.
     std::deque<std::string> pieces;
@@ -53,9 +52,10 @@ FileText read_descriptor(int descriptor, std::size_t bytes_max) {
     }
     FileText result;
     result.text.reserve(bytes);
-    TextDecoder decoder;
     for (; !pieces.empty(); pieces.pop_front()) decoder.decode(pieces.front(), result.text);
     decoder.finish(result.text);
+    if (const auto& fault = decoder.fault())
+        return {.text = {}, .problem = fault->text(), .is_invalid = true};
     return result;
 }
 

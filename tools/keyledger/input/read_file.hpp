@@ -1,6 +1,7 @@
 #pragma once
-// A small file as a text: configuration, documents, tokens. Whatever encoding of Unicode it was
-// saved in, the text is UTF-8 and has no byte-order mark.
+// A small file as a text in UTF-8: configuration, documents, tokens.
+
+#include "ledger/base/text_decoder.hpp"
 
 #include <cstddef>
 #include <string>
@@ -15,12 +16,15 @@ struct FileText {
     std::string text;
     std::string problem;       // why it can't be read; empty if it was
     bool is_too_long = false;  // which is a problem too
+    bool is_invalid = false;   // in its encoding, which is another
 };
 
-// A file of more than `bytes_max` bytes is refused.
-FileText read_file(const std::string& path, std::size_t bytes_max);
+// A file of more than `bytes_max` bytes is refused, and so is one in which `decoder` finds a fault.
+FileText read_file(const std::string& path, std::size_t bytes_max,
+                   TextDecoder decoder = TextDecoder());
 // What comes from an open descriptor until its end, such as standard input.
-FileText read_descriptor(int descriptor, std::size_t bytes_max);
+FileText read_descriptor(int descriptor, std::size_t bytes_max,
+                         TextDecoder decoder = TextDecoder());
 // Refuses a list of very many short lines, which would take many times its size once it is split.
 FileText within_line_limit(FileText list);
 // The one token in a file, or in standard input if `path` is "-", without blanks around it.

@@ -47,7 +47,8 @@ bool can_be_sent(std::string_view word);
 // comes in several pieces of the same number.
 class LeakedText {
 public:
-    explicit LeakedText(InputFile& file) : text_(file) {}  // which outlives it
+    // `file` outlives it. Tokens are ASCII, so the bytes around them may be anything.
+    explicit LeakedText(InputFile& file) : text_(file, {}, BadBytes::kept) {}
 
     std::optional<LeakedLine> next();
     ScannerReport& report() { return report_; }

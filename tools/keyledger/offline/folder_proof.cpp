@@ -57,9 +57,10 @@ Result<FolderProof, std::string> read_proof_of_review(const InputFile& file, Jso
 }  // namespace
 
 Result<FolderProof, std::string> read_folder_proof(const std::string& path,
+                                                   const std::string& encoding,
                                                    std::span<const VerifierKey> keys) {
     InputFile file(path);
-    TextFile text(file);
+    TextFile text(file, encoding);
     const auto read_more = [&](std::string& out) { return text.read(out, bundle_bytes_max); };
     JsonSequence objects({}, read_more, bundle_bytes_max);
     auto proof = begins_report(objects.peek().value_or(""))

@@ -14,6 +14,7 @@ struct FolderProof {
 
 // Verifies the proof against its own checkpoint, or says what is wrong with it.
 Result<FolderProof, std::string> read_folder_proof(const std::string& path,
+                                                   const std::string& encoding,
                                                    std::span<const VerifierKey> keys);
 
 }}  // namespace keyledger::tools

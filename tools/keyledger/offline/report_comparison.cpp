@@ -121,7 +121,7 @@ ReportComparison::ReportComparison(ComparedFolder& folder, const std::string& fi
     : folder_(folder),
       file_(file),
       report_(kind.report),
-      saved_(folder.path + "/" + file),
+      saved_(folder.path + "/" + file, cell_at(folder.encodings, file)),
       recomputed_(file.ends_with(".csv")),
       writer_(file.ends_with(".csv") ? ReportForm::csv : ReportForm::ndjson, kind.columns, 0,
               [this](std::string_view text) { return take_recomputed(text); }) {
@@ -356,7 +356,7 @@ void ReportComparison::settle_merged_rows() {
         subjects[subject_of_row(row->second.cells)].recomputed.push_back(row);
     if (subjects.empty()) return;
     // The rows that matched were dropped, but the file still has them.
-    SavedReport again(folder_.path + "/" + file_);
+    SavedReport again(folder_.path + "/" + file_, cell_at(folder_.encodings, file_));
     for (std::uint64_t number = 1; auto row = again.next_row(); ++number) {
         const auto subject = subjects.find(subject_of_row(*row));
         if (subject == subjects.end() || unmatched.contains(number)) continue;

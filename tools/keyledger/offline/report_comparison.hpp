@@ -27,6 +27,7 @@ struct FolderFindings {
 struct ComparedFolder {
     std::string path{};
     ReportCells head{};
+    ReportCells encodings{};           // of the files that aren't read as UTF-8
     bool is_of_other_version = false;  // which may have fewer reports and columns
     bool names_periods = true;         // as programs after 0.4.0 do
     bool has_recent_rows = true;       // its server too must be after 0.4.0

@@ -103,14 +103,6 @@ std::string too_many_values_text() {
     return "has more than " + std::to_string(saved_row_values_max) + " values";
 }
 
-// Windows programs save in code page 1252.
-std::string saved_as_utf8(std::string text) {
-    if (is_utf8(text)) return text;
-    std::string decoded;
-    append_decoded(text, SingleByteEncoding::windows_1252, decoded);
-    return decoded;
-}
-
 }  // namespace
 
 std::string cell_at(const ReportCells& cells, const std::string& name) {
@@ -196,7 +188,7 @@ void ReportParser::add_json(char next) {
 void ReportParser::take_object(std::size_t begin) {
     if (has_too_many_values(std::string_view(text_).substr(begin)))
         return fail(too_many_values_text());
-    const std::optional<JsonValue> object = parse_answer(saved_as_utf8(text_.substr(begin)));
+    const std::optional<JsonValue> object = parse_answer(std::string_view(text_).substr(begin));
     text_.resize(begin);
     if (!object) return fail("ends an object that is not valid JSON");
     const bool is_count = object->items.size() == 1 && object->find("count");
@@ -221,7 +213,7 @@ void ReportParser::add_csv(char next) {
 }
 
 void ReportParser::take_record() {
-    const std::string record = saved_as_utf8(std::exchange(text_, {}));
+    const std::string record = std::exchange(text_, {});
     if (is_empty_row(record)) return;
     const auto separates = [](char c) { return c == ',' || c == ';' || c == '\t' || c == '|'; };
     if (record.size() > saved_row_values_max &&
@@ -344,7 +336,8 @@ void ReportParser::take_row(const std::vector<std::string>& cells) {
     if (!has_value) rows.pop_back();
 }
 
-SavedReport::SavedReport(const std::string& path) : file_(path), parser_(path.ends_with(".csv")) {}
+SavedReport::SavedReport(const std::string& path, const std::string& encoding)
+    : file_(path), text_(file_, encoding), parser_(path.ends_with(".csv")) {}
 
 std::optional<ReportCells> SavedReport::next_row() {
     constexpr std::size_t piece_bytes = std::size_t{64} * 1024;

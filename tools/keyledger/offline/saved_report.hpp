@@ -20,7 +20,7 @@ using ReportCells = std::map<std::string, std::string>;
 // Empty if there is no such cell.
 std::string cell_at(const ReportCells& cells, const std::string& name);
 
-// Takes the text in pieces of any size.
+// Takes UTF-8 in pieces of any size.
 class ReportParser {
 public:
     explicit ReportParser(bool is_csv) : is_csv_(is_csv) {}
@@ -68,7 +68,7 @@ private:
 
 class SavedReport {
 public:
-    explicit SavedReport(const std::string& path);
+    SavedReport(const std::string& path, const std::string& encoding);
 
     std::optional<ReportCells> next_row();
     // Skips rows until the head is known: JSON may have it after them.
@@ -77,7 +77,7 @@ public:
 
 private:
     InputFile file_;
-    TextFile text_{file_};
+    TextFile text_;
     ReportParser parser_;
     bool is_at_end_ = false;
 };

@@ -1,7 +1,5 @@
 #include "tools/keyledger/offline/saved_review.hpp"
 
-#include "http/text/single_byte_text.hpp"
-#include "ledger/base/bytes.hpp"
 #include "ledger/base/text.hpp"
 #include "ledger/rules/review.hpp"
 #include "tools/keyledger/input/json_size.hpp"
@@ -22,14 +20,6 @@ constexpr std::size_t saved_review_value_bytes = 16;
 std::string above_review_limit(std::size_t limit, const char* unit) {
     return "is too large for the report of a review: it has more than " + std::to_string(limit) +
            " " + unit;
-}
-
-// An editor may have saved the report in code page 1252.
-std::optional<JsonValue> parse_review_object(std::string_view text) {
-    if (is_utf8(text)) return parse_answer(text);
-    std::string decoded;
-    append_decoded(text, SingleByteEncoding::windows_1252, decoded);
-    return parse_answer(decoded);
 }
 
 }  // namespace
@@ -57,7 +47,7 @@ Result<std::vector<JsonValue>, std::string> read_saved_review(const InputFile& f
             parse_answer(unparsed.front(), [&rows](const JsonValue&) { ++rows; });
         if (rows > saved_review_objects_max)
             return above_review_limit(saved_review_objects_max, "rows");
-        std::optional<JsonValue> document = parse_review_object(unparsed.front());
+        std::optional<JsonValue> document = parse_answer(unparsed.front());
         if (!document) return "is not valid JSON";
         documents.push_back(*std::move(document));
     }

@@ -42,6 +42,10 @@ constexpr CommandFlag linking_archive_flag = only_once(
     {"archive", "DIR",
      "Newer export that must contain the file's tree; needed if a retired key signed it"});
 
+constexpr CommandFlag saved_encoding_flag = {
+    "encoding", "NAME",
+    "Encoding of a file saved again without a byte-order mark, such as windows-1252 [UTF-8]"};
+
 constexpr CommandFlag verify_flags[] = {
     {"data", "DIR", "Data directory"},
     only_once({"file", "FILE",
@@ -52,6 +56,7 @@ constexpr CommandFlag verify_flags[] = {
         {"checkpoint", "FILE",
          "Checkpoint that you kept elsewhere; the ledger, export or proof must not be older"}),
     linking_archive_flag,
+    saved_encoding_flag,
     {"id", "KEY", "For a proof: the key that it must be about"},
     {"max-age", "DURATION", "For a proof: fail with exit code 6 if it is older than this"},
     {"since", "TIME", "For a proof: it must have all checks from this time on"},
@@ -75,6 +80,7 @@ constexpr CommandFlag prove_flags[] = {
 constexpr CommandFlag receipt_flags[] = {
     {"key", "VKEY", "Current verifier key of the ledger; repeatable"},
     linking_archive_flag,
+    saved_encoding_flag,
     {"witness", "VKEY",
      "Verifier key of a witness that must have cosigned, such as a cluster node; repeatable"},
     {"quorum", "N", "How many of these witnesses are enough [all]"},
@@ -93,8 +99,9 @@ constexpr CommandFlag watch_flags[] = {
 
 constexpr std::string_view report_outputs[] = {"csv"};
 constexpr CommandFlag report_flags[] = {
-    // `audit report` takes all but this first one.
+    // `audit report` takes all but these first two.
     {"strict", "", "Also fail if the folder lacks salts or unknown periods, or has added notes"},
+    saved_encoding_flag,
     from_export_flag,
     {"workspace", "SLUG", "Only this workspace"},
     {"since", "TIME",
@@ -294,7 +301,7 @@ constexpr CommandRow rows[] = {
          "keyledger audit report revocations --workspace acme --since -30d\n"
          "keyledger audit report key key_01J00000000000000000000000 --to key-2026\n"
          "keyledger audit report all --to audit-2026 --checkpoint kept/checkpoint\n",
-     .flags = std::span(report_flags).subspan(1),
+     .flags = std::span(report_flags).subspan(2),
      .argument = "REPORT [ID]",
      .client = ClientUse::reaches,
      .argument_words = "inventory dormant over-age no-expiry over-lifetime privileged revocations "
@@ -307,7 +314,8 @@ constexpr CommandRow rows[] = {
          "Recomputes the reports that `audit report --to FOLDER` wrote, without a server. Names\n"
          "each changed, missing or added row or file, and then exits with code 6. Names and\n"
          "addresses are checked with the salts in the folder's index.json. The export must be\n"
-         "newer than the reports. Repeat the filters that you asked for, such as --workspace.\n",
+         "newer than the reports. Repeat the filters that you asked for, such as --workspace.\n"
+         "--encoding applies to the files whose SHA-256 differs from that in index.json.\n",
      .example = "keyledger audit verify-reports audit-2026 --export export --key example+1c2d...\n",
      .flags = std::span(report_flags).first(std::size(report_flags) - 6),
      .argument = "FOLDER"},

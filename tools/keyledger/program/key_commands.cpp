@@ -160,7 +160,7 @@ constexpr CommandFlag import_flags[] = {
     overridable({"scopes", "LIST", "Scopes of keys for which the file has none, comma-separated"}),
     all_scopes,
     {"encoding", "NAME",
-     "Encoding of a table that is not in Unicode, such as windows-1252 [detected]"},
+     "Encoding of a file without a byte-order mark, such as windows-1252 [UTF-8]"},
     repeatable({"column", "FIELD=NAME", "Read the column NAME as this field; repeatable"}),
     repeatable({"ignore-column", "NAME", "Import the keys without this column; repeatable"}),
     {"dry-run", "", "Show what each column becomes, and import nothing"},

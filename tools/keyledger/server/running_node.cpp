@@ -486,7 +486,8 @@ void RunningNode::keep_erasure_list() {
     erasures_kept_ = until;
     const std::string file = settings_.checkpoint_copy + ".erasures";
     const std::string list = erasure_list(history_);
-    const std::string saved = read_file(file, erasure_list_bytes_max).text;
+    const std::string saved =
+        read_file(file, erasure_list_bytes_max, TextDecoder({}, BadBytes::kept)).text;
     if (const auto written = replace_file(file, merged_erasure_list(list, saved)); !written)
         logger_.error("erasures_not_saved what=\"{}\"", written.error().what);
 }

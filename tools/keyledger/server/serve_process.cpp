@@ -92,7 +92,8 @@ void give_back_memory() {
 Result<std::vector<Pepper>, std::string> read_pepper_file(const Settings& settings) {
     const std::string& path = settings.import_pepper_file;
     if (path.empty()) return {};
-    FileText file = read_file(path, token_file_bytes_max);
+    // The parser has better advice for a pepper that is no text.
+    FileText file = read_file(path, token_file_bytes_max, TextDecoder({}, BadBytes::kept));
     auto parsed = file.problem.empty() ? parse_peppers(file.text) : file.problem;
     wipe(file.text);
     if (!parsed) return "can't use import.pepper_file " + path + ": " + parsed.error();

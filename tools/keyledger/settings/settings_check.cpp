@@ -26,7 +26,7 @@ void check_readable(LoadedSettings& loaded, std::string_view name, std::string_v
                     const std::string& file) {
     if (file.empty()) return;
     const FileText read = read_file(file, pem_bytes_max);
-    if (read.problem.empty()) return;
+    if (read.problem.empty() || read.is_invalid) return;  // DER is no text
     loaded.problems.push_back(place_of(loaded, name, flag) + ": " + file +
                               " can't be read: " + read.problem);
 }

@@ -1,6 +1,5 @@
 #include "tools/keyledger/settings/settings_toml.hpp"
 
-#include "ledger/base/bytes.hpp"
 
 #include <toml++/toml.h>
 
@@ -92,22 +91,11 @@ bool has_typographic_quotes(std::string_view text, std::size_t line) {
     return has("\u201c") || has("\u201d") || has("\u2018") || has("\u2019");
 }
 
-// Of the first line that is not UTF-8.
-std::optional<std::string> wrong_encoding(std::string_view text, const std::string& file) {
-    if (is_utf8(text)) return {};
-    std::size_t line = 1;
-    for (; is_utf8(text.substr(0, text.find('\n'))); ++line)
-        text.remove_prefix(text.find('\n') + 1);
-    return file + ":" + std::to_string(line) + ": is not UTF-8: save the file as UTF-8";
-}
-
 }  // namespace
 
 TomlDocument parse_toml(std::string_view saved, const std::string& file) {
     TomlDocument result;
     const std::string document = with_known_line_ends(std::string(saved));
-    result.problem = wrong_encoding(document, file);
-    if (result.problem) return result;
     // The library is built to throw, and only here; from here on it is a value.
     try {
         const toml::table table = toml::parse(document, std::string_view(file));

@@ -3,6 +3,7 @@
 import type { ReactElement } from 'react';
 import type { Field } from '../form';
 import { Reason } from '../parts/ask';
+import { EncodingField } from '../parts/encoding_field';
 import { NumberField, TextField } from '../parts/fields';
 import { SelectField } from '../parts/select';
 import type { ChosenColumn } from '../schema';
@@ -48,15 +49,12 @@ export function readingOf(form: Options): object {
 
 // The server's messages name the command's flags, and this names the form's fields instead.
 export function inFormsWords(message: string): string {
-  const guess =
-    /(?:is read as|se lee como) (\S+), (?:with|con) (.+) (?:in line|en la línea)/.exec(message);
-  if (guess) return text.importReadAs(guess[1], guess[2]);
   const labels: Record<string, string> = {
     scopes: text.keysScopes,
     environment: text.keysEnvironment,
     all: text.importSwitches.all,
     customers: text.importSwitches.customers,
-    encoding: text.importEncoding,
+    encoding: text.fileEncoding,
     tokens: text.importTokens,
     hash: text.importValues,
     column: text.importColumns,
@@ -71,7 +69,6 @@ export function inFormsWords(message: string): string {
 
 const pairs = (names: string[]): [string, string][] => names.map((name) => [name, name]);
 const hashes = pairs(['sha256', 'sha512', 'sha512-unhex', 'hmac-sha256']);
-const codePages = [1252, 1250, 1251, 1253, 1254].map((page) => `windows-${page}`);
 
 interface Properties {
   field: Field<Options>;
@@ -109,6 +106,11 @@ export function ImportOptions({ field, workspace, lacksKeyColumn }: Properties):
           options={pairs(workspace.environments.map(({ name }) => name))}
           onChange={(environment) => change({ environment })}
         />
+        <EncodingField
+          value={form.encoding}
+          more={['cp850']}
+          onChange={(encoding) => change({ encoding })}
+        />
       </div>
       {(lacksKeyColumn || form.keyColumn) && (
         <TextField {...field} name="keyColumn" label={text.importKeyColumn} />
@@ -132,13 +134,6 @@ export function ImportOptions({ field, workspace, lacksKeyColumn }: Properties):
       <details>
         <summary>{text.importMore}</summary>
         <section className="stack close">
-          <SelectField
-            label={text.importEncoding}
-            any={text.importDetect}
-            value={form.encoding}
-            options={pairs([...codePages, 'macintosh', 'cp850'])}
-            onChange={(encoding) => change({ encoding })}
-          />
           <NumberField
             {...field}
             name="unitsPerDollar"

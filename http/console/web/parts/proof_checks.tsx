@@ -1,11 +1,12 @@
 // Verifies a key's checks on request, from the server or from a saved proof. There may be millions.
 
-import { useId, useState, type ChangeEvent, type FormEvent, type ReactElement } from 'react';
+import { useId, useState, type FormEvent, type ReactElement } from 'react';
 import { daysAgo, endOf, startOf } from '../days';
 import { fetchPages, useVerdict, type Job } from '../proof/reading';
 import { chooseFile, fileNameOf, pagesIn } from '../proof/saved';
 import { text } from '../text';
 import { exact } from '../text/formats';
+import { EncodingField } from './encoding_field';
 import { TextField } from './fields';
 import { ProofSummary } from './proof_summary';
 
@@ -35,6 +36,7 @@ export function ProofOfChecks({ id }: { id: string }): ReactElement {
   const field = useId();
   const [form, setForm] = useState({ first: '', last: '' });
   const [job, setJob] = useState<Job>();
+  const [saved, setSaved] = useState<{ file?: File; encoding: string }>({ encoding: '' });
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     const saves = (event.nativeEvent as SubmitEvent).submitter?.getAttribute('name') === 'save';
@@ -47,9 +49,10 @@ export function ProofOfChecks({ id }: { id: string }): ReactElement {
     };
     setJob({ id, asked, file, pages: (stop) => fetchPages(id, asked, stop, file) });
   };
-  const open = ({ target }: ChangeEvent<HTMLInputElement>): void => {
-    const file = target.files?.[0];
-    if (file) setJob({ id, pages: () => pagesIn(file) });
+  const open = (part: Partial<typeof saved>): void => {
+    const { file, encoding } = { ...saved, ...part };
+    setSaved({ file, encoding });
+    if (file) setJob({ id, pages: () => pagesIn(file, encoding || 'utf-8') });
   };
   const change = (part: Partial<typeof form>): void => setForm({ ...form, ...part });
   const day = { form, change, type: 'date', optional: true, max: daysAgo(0) };
@@ -66,15 +69,18 @@ export function ProofOfChecks({ id }: { id: string }): ReactElement {
             {text.checksSave}
           </button>
         </div>
-        <div className="field">
-          <label htmlFor={field}>{text.checksFile}</label>
-          <input
-            id={field}
-            type="file"
-            // Otherwise, choosing the same file again would do nothing.
-            onClick={({ currentTarget }) => (currentTarget.value = '')}
-            onChange={open}
-          />
+        <div className="fields">
+          <div className="field">
+            <label htmlFor={field}>{text.checksFile}</label>
+            <input
+              id={field}
+              type="file"
+              // Otherwise, choosing the same file again would do nothing.
+              onClick={({ currentTarget }) => (currentTarget.value = '')}
+              onChange={({ target }) => open({ file: target.files?.[0] })}
+            />
+          </div>
+          <EncodingField value={saved.encoding} onChange={(encoding) => open({ encoding })} />
         </div>
         {job && <Result job={job} cancel={() => setJob(undefined)} />}
       </form>

@@ -12,13 +12,16 @@ import { sentence } from './trouble';
 
 export function faultOf(error: ProofError): string {
   const where = error.event === undefined ? '' : text.historyAtEvent(number(error.event));
-  return where + text.historyFault[error.fault].replace('{page}', number(error.page ?? 0));
+  const what = text.historyFault[error.fault]
+    .replace('{page}', number(error.page ?? 0))
+    .replace('{line}', number(error.line ?? 0));
+  return where + what;
 }
 
-// A verifier key that was entered wrongly, or a newer format, says nothing about the history.
+// A wrong verifier key or encoding, or a newer format, says nothing about the history.
 function isInconclusive(verdict: Verdict): boolean {
   const fault = verdict.state === 'failed' && verdict.error.fault;
-  return fault === 'newer' || (fault === 'verifierKey' && !!trustedKey());
+  return fault === 'newer' || fault === 'encoding' || (fault === 'verifierKey' && !!trustedKey());
 }
 
 type Words = [title: string, rest: string, help: string];

@@ -6,20 +6,40 @@ import { ensure, ProofError } from './tree';
 
 const PAGE_LENGTH_MAX = 64 * 2 ** 20;
 
-async function encodingOf(file: Blob): Promise<string> {
-  const start = new Uint8Array(await file.slice(0, 2 ** 16).arrayBuffer());
-  if (start[0] === 0xff || start[1] === 0) return 'utf-16le';
-  if (start[0] === 0xfe || start[0] === 0) return 'utf-16be';
-  // The checkpoint comes early, and the dash before its signature isn't ASCII.
-  const text = new TextDecoder().decode(start);
-  return text.includes('\\n\\n\ufffd ') ? 'windows-1252' : 'utf-8';
+async function encodingOf(file: Blob, chosen: string): Promise<string> {
+  const [first, second, third] = new Uint8Array(await file.slice(0, 3).arrayBuffer());
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  if (first === 0xfe && second === 0xff) return 'utf-16be';
+  return first === 0xef && second === 0xbb && third === 0xbf ? 'utf-8' : chosen;
 }
 
-async function* textOf(file: Blob, step: number): AsyncGenerator<string, void> {
-  const decoder = new TextDecoder(await encodingOf(file));
+/** A fatal decoder doesn't say where it failed, so another one marks the place. */
+async function invalidLine(file: Blob, encoding: string): Promise<ProofError> {
+  const reader = file.stream().pipeThrough(new TextDecoderStream(encoding)).getReader();
+  let line = 1;
+  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+    const [valid, ...rest] = read.value.split(/[\0\ufffd]/, 2);
+    line += valid.split('\n').length - 1;
+    if (rest.length > 0) break;
+  }
+  await reader.cancel();
+  return new ProofError('encoding', undefined, undefined, line);
+}
+
+async function* textOf(file: Blob, chosen: string, step: number): AsyncGenerator<string, void> {
+  const encoding = await encodingOf(file, chosen);
+  const decoder = new TextDecoder(encoding, { fatal: true });
   for (let at = 0; at < file.size; at += step) {
     const bytes = await file.slice(at, at + step).arrayBuffer();
-    yield decoder.decode(bytes, { stream: at + step < file.size });
+    let text;
+    try {
+      text = decoder.decode(bytes, { stream: at + step < file.size });
+    } catch {
+      throw await invalidLine(file, encoding);
+    }
+    // UTF-16 without a byte-order mark can be valid UTF-8, with a NUL beside each letter.
+    if (text.includes('\0')) throw await invalidLine(file, encoding);
+    yield text;
   }
 }
 
@@ -40,10 +60,17 @@ function parse(text: string, members: number): ProofPage {
   }
 }
 
-/** Reads `step` bytes at a time, and holds one page, whatever white space the file has. */
-export async function* pagesIn(file: Blob, step = 2 ** 20): AsyncGenerator<ProofPage, void> {
+/**
+ * Reads `step` bytes at a time, and holds one page, whatever white space the file has. A
+ * byte-order mark overrides `encoding`.
+ */
+export async function* pagesIn(
+  file: Blob,
+  encoding: string,
+  step = 2 ** 20,
+): AsyncGenerator<ProofPage, void> {
   let [page, depth, members, isInString, isEscaped] = ['', 0, 0, false, false];
-  for await (const text of textOf(file, step)) {
+  for await (const text of textOf(file, encoding, step)) {
     let begin = 0;
     for (let at = 0; at < text.length; at++) {
       const letter = text[at];

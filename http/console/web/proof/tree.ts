@@ -5,6 +5,7 @@ export type Bytes = Uint8Array;
 /** What is wrong with a proof, and in which event. The texts have a sentence for each fault. */
 export type Fault =
   | 'format'
+  | 'encoding'
   | 'newer'
   | 'signature'
   | 'otherLog'
@@ -30,6 +31,7 @@ export class ProofError extends Error {
     readonly fault: Fault,
     readonly event?: number,
     readonly page?: number,
+    readonly line?: number,
   ) {
     super(event === undefined ? fault : `${fault}, event ${event}`);
   }

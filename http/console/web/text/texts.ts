@@ -1092,6 +1092,10 @@ export const text = {
       'Page {page} is of another proof, or the page before it was changed.',
       'La página {page} es de otra prueba, o se modificó la anterior.',
     ),
+    encoding: t(
+      'Line {line} of the file is not valid text. Choose its encoding, or save it as UTF-8.',
+      'La línea {line} no es texto válido. Elija la codificación o guarde el archivo como UTF-8.',
+    ),
     lastPageMissing: t(
       'The proof is incomplete: page {page} is missing.',
       'La prueba está incompleta: falta la página {page}.',
@@ -3562,7 +3566,7 @@ export const text = {
     'For keys that have none in the file.',
     'Para las claves que no lo indican en el archivo.',
   ),
-  importEncoding: t('Encoding', 'Codificación'),
+  fileEncoding: t('Encoding', 'Codificación'),
   importUnits: t('Units for each dollar of a budget', 'Unidades por dólar de presupuesto'),
   importSwitches: {
     all: t('Allow keys without scopes', 'Permitir claves sin permisos'),
@@ -3577,11 +3581,6 @@ export const text = {
     'In this workspace, a key without scopes has full access.',
     'En este espacio, una clave sin permisos tiene acceso total.',
   ),
-  importReadAs: (encoding: string, word: string) =>
-    t(
-      `The file is read as ${encoding}. If ${word} looks wrong, choose another encoding.`,
-      `El archivo se lee como ${encoding}. Si ${word} se ve mal, elija otra codificación.`,
-    ),
 
   // # Connect
   connectIntro: (name: string) =>
