@@ -9,6 +9,8 @@ FULL = (
     "slow_disks",
     "stalled_disk",
     "stored_ledgers",
+    "stored_reports",
+    "old_formats",
     "rolling_restart",
     "runbooks",
     "bring_back",
@@ -85,17 +87,13 @@ FULL = (
     "terminal_customers",
     "overdraft_charges",
     "proof_dates",
-    "old_scripts",
     "site",
     "steps",
     "tidy",
 )
 
-# They need the released programs, which tests/released/build makes.
+# They need the last release, which tests/released/build makes.
 UPGRADE = ("rolling_upgrade", "released_*")
-# They need an older release, which only a long run builds.
-OLDER_RELEASE = ("released_watch", "released_format_5", "released_0_3_0", "released_index")
-OLDER_RELEASE += ("released_periods", "released_reports", "released_restore", "released_token_from")
 
 # They take the features and faults of other files together, for a minute of processor time each.
 LONG = ("storm", "soak")
@@ -237,7 +235,7 @@ SUITES = {
     "full": ((), UPGRADE + LONG),
     "long": ((), (*UPGRADE, "storm")),
     "storm": (("storm",), ()),
-    "upgrade": (UPGRADE, budget(OLDER_RELEASE, ())),
+    "upgrade": (UPGRADE, ()),
     "asan": (ASAN + budget((), MORE_ASAN), ()),
     "tsan": (TSAN + budget((), MORE_TSAN), ()),
 }

@@ -8,8 +8,8 @@ SUITES = {
     "quick": "every feature, through the program that tools/serve runs (the default)",
     "full": "also lint, unit tests under ASan, fuzzers, simulations, crashes, released ledgers, "
     "the browser, the site and the client libraries; fixed seeds and short budgets",
-    "long": "the same with a random seed and long budgets, and TSan, servers under ASan, released "
-    "programs and their tests, the static analyzer, and tests that need large downloads",
+    "long": "the same with a random seed and long budgets, and TSan, servers under ASan, the "
+    "last release, the static analyzer, and tests that need large downloads",
 }
 # Most tests wait more than they compute, so compilers run beside them and take the spare time.
 # A check never does: it would get so little time that its limit would end it.
@@ -112,12 +112,6 @@ def full_steps(suite: str) -> list[Step]:
     )
     repository = "use_toolchain && black_box release repository/"
     library_api = check("library-api", "the libraries' signatures", "tests/released/library_api")
-    library_tests = check(
-        "library-tests",
-        "the last release's programs on today's libraries",
-        "tests/released/library_tests",
-        "build-release",
-    )
     other_labels = "'rules|simulation|whole_program'"
     units = f"unit_tests asan --label-exclude {other_labels}"
     first = [
@@ -142,7 +136,6 @@ def full_steps(suite: str) -> list[Step]:
         *in_parts(4 if suite == "long" else 1, features),
         # These tests read every file. In another step, they would let any edit repeat that one.
         check("repository", "the manual, the layout and the scripts", repository, "build-release"),
-        of_patterns("tests/released/*", library_tests),
         of_files(
             f"unit_test_files . {other_labels} && echo 'tests/fuzz/*'",
             check("units-asan", "unit tests and short fuzz runs under ASan", units, "build-asan"),
@@ -159,14 +152,14 @@ def long_steps() -> list[Step]:
         step = check(f"analyzer-{name}", f"the static analyzer in {folders}", command)
         return of_patterns(patterns, step)
 
-    upgrade = black_box("upgrade", "released programs", "release", "upgrade", "build-released")
-    own_tests = "KEYLEDGER_BINARY=build/release/keyledger tests/released/own_tests"
-    own = check("own-tests", "the last release's tests", own_tests, "build-release")
+    upgrade = black_box(
+        "upgrade", "beside the last release", "release", "upgrade", "build-released"
+    )
     return [
         *full_steps("long"),
         build("asan-all", "builds the rest with ASan and UBSan", "make_preset asan all"),
         build("tsan", "builds the threaded code with TSan", "make_preset tsan threaded_tests"),
-        build("released", "builds released programs from the history", "tests/released/build"),
+        build("released", "builds the last release from the history", "tests/released/build"),
         labelled("program-asan", "unit tests of routes and commands", "whole_program", "asan-all"),
         *in_parts(3, black_box("black-box-asan", "servers under ASan", "asan-all", "asan")),
         *in_parts(2, black_box("black-box-tsan", "servers under TSan", "tsan", "tsan")),
@@ -182,7 +175,6 @@ def long_steps() -> list[Step]:
         analyzer("http", "http"),
         analyzer("tools", "tools", "tools/*.?pp"),
         analyzer("tests", "tests", "tests/*.?pp tests/CMakeLists.txt"),
-        *(of_patterns("tests/released/*", part) for part in in_parts(2, own)),
     ]
 
 

@@ -15,7 +15,7 @@ from harness.program import BINARY, ROOT, HarnessError, eventually
 from harness.terminal import NOT_AUTHORISED, TerminalCase
 
 CHART = "tools/packaging/chart"
-RELEASED = ("ff156c8", "48c2894", "6b93a22", "b31b9bd")
+RELEASED = ("ff156c8", "48c2894", "6b93a22", "b31b9bd", "f775452c")
 WITH_EDGES = RELEASED[1:]
 SIX_EDGES = "--set edges.enabled=true,edges.verifierKey=example+01234567+AAAA,edges.replicas=6"
 AUTOSCALING = "--set edges.autoscaling.enabled=true"

@@ -86,7 +86,7 @@ class History:
         self.ledger, self.format, self.workspace = ledger, format, workspace
         self.ask = ledger.ask
         self.home = f"/v1/workspaces/{workspace}"
-        # Format 6 gets a workspace of its own, since meters would change the other verdicts.
+        # Meters get a workspace of their own, since they would change the other verdicts.
         self.metered = f"/v1/workspaces/metered-{workspace}"
         self.ids, self.tokens, self.paths = {}, {}, []
         self.random = random.Random(SEED)
@@ -106,21 +106,18 @@ class History:
         self.write_workspace()
         self.write_keys()
         self.write_changes()
-        if self.format >= 2:
-            self.key("leased", quota={"limit": 100_000, "window": None, "lease": True})
-        if self.format >= 3:
-            self.write_limits()
-            self.write_leaks()
-        if self.format >= 4:
-            self.write_customers()
-            self.write_administration()
-        if self.format >= 5:
-            self.write_terms()
-        if self.format >= 6:
-            self.write_price_list()
-            self.write_metered_customers()
-            self.write_trade()
-            self.write_debts()
+        self.key("leased", quota={"limit": 100_000, "window": None, "lease": True})
+        self.write_limits()
+        self.write_leaks()
+        self.write_customers()
+        self.write_administration()
+        self.write_terms()
+        self.write_price_list()
+        self.write_metered_customers()
+        self.write_trade()
+        self.write_debts()
+        if self.format >= 7:
+            self.write_overage()
 
     def write_workspace(self):
         environments = [
@@ -255,7 +252,6 @@ class History:
         self.paths += ["/v1/edge-groups", f"/v1/reviews/{review['id']}"]
 
     def write_terms(self):
-        self.ask("POST", "/v1/ledger:upgrade", {"format": self.format})
         for slug, limit in (("small", 100), ("large", 500)):
             plan = {"slug": slug, "quota": {"limit": limit, "window": "month", "overdraft": 5}}
             plan["keyRateLimit"] = {"limit": 1000, "window": "1s"}
@@ -390,6 +386,15 @@ class History:
             self.ask("POST", f"{key}:charge", {"cost": 5})
             if returns:
                 self.ask("PATCH", key, {"quota": never})
+
+    def write_overage(self):
+        """A plan's quota allows overage, and one customer has an exception."""
+        quota = {"limit": 20, "window": "month", "overage": 80}
+        self.ask("POST", f"{self.metered}/plans", {"slug": "elastic", "quota": quota})
+        for owner, terms in (("elastic", {}), ("boundless", {"quota": {"overage": "unlimited"}})):
+            customer = self.customer(owner, plan="elastic", **terms)
+            self.key(owner, self.metered, owner=owner)
+            self.ask("POST", f"{customer}:charge", {"cost": 45})
 
     def write_erasure(self):
         self.key("erased", owner=ERASED, metadata={"name": "Erika"})

@@ -23,6 +23,7 @@ from retention.erased_data import files_with, finished
 
 from upgrade import recording
 from upgrade.history import History, Ledger, verdicts_of
+from upgrade.open_bills import CUSTOMERS, settle
 from upgrade.released import TODAY, add_case
 
 EVENTS_OF_FORMAT = {
@@ -34,6 +35,9 @@ EVENTS_OF_FORMAT = {
     5: {"FormatRaised", "SettingsStated", "RequestAnswered", "StatementsPosted"},
     6: {"QuotaRecounted"},
 }
+NEWEST_FORMAT = 7
+# These wrongly left its keys' checks out of an account's usage.
+BEFORE_0_4_0 = "c3b1834", "ff156c8", "48c2894"
 # These are their names in exported events.
 FIELDS_OF_FORMAT_6 = {
     *("tokenFrom", "free", "statements", "meters", "namedLimits", "overageCaps", "limitName"),
@@ -80,9 +84,9 @@ def checks_of_accounts(reads):
 
 
 class ReleasedLedger:
-    """`release` has written a ledger of `format`. Each test works on a copy."""
+    """The release `commit` has written a ledger of `format`. Each test works on a copy."""
 
-    release = format = None
+    commit = format = None
 
     @classmethod
     def setUpClass(cls):
@@ -108,21 +112,34 @@ class ReleasedLedger:
             self.fail(f"{len(found)} differences with seed {SEED}:\n" + "\n".join(found[:20]))
 
     def assert_same_reads(self, released, todays):
-        """Releases before 0.4.0 wrongly left its keys' checks out of an account's usage."""
         released = dict(released)
-        faulty = checks_of_accounts(released) if self.release.format < 5 else {}
+        faulty = checks_of_accounts(released) if self.commit in BEFORE_0_4_0 else {}
         for path, checks in faulty.items():
             old, new = released.pop(path)["body"], todays[path]["body"]
             self.assertEqual((new["cost"], new["total"]), (old["cost"], checks))
         self.assert_says_the_same(released, todays)
 
     def assert_reads(self, ledger, answers):
-        compare = self.assert_same_reads if ledger.program == TODAY else self.assert_says_the_same
-        compare(answers["reads"], {path: ledger.read(path) for path in answers["reads"]})
-        events = ledger.read("/v1/events?limit=1000")["body"]["items"]
-        self.assert_says_the_same(answers["events"], events[: len(answers["events"])])
-        if ledger.program == TODAY:
-            self.assert_ranks(ledger, answers)
+        """Returns the events that have been added."""
+        self.assert_same_reads(
+            answers["reads"], {one: ledger.read(one) for one in answers["reads"]}
+        )
+        events, count = (
+            ledger.read("/v1/events?limit=1000")["body"]["items"],
+            len(answers["events"]),
+        )
+        self.assert_says_the_same(answers["events"], events[:count])
+        self.assert_ranks(ledger, answers)
+        return events[count:]
+
+    def assert_moved_only_if_old(self, ledger, added):
+        """One event moves a ledger below format 6, before the start or restore is recorded."""
+        self.assertEqual(ledger.ask("GET", "/v1/cluster")["format"], max(self.format, 6))
+        raised = [one for one in added if one["type"] == "FormatRaised"]
+        self.assertEqual([one["data"]["format"] for one in raised], [6] * (self.format < 6))
+        for move in raised:
+            earlier = {one["type"] for one in added if one["seq"] < move["seq"]}
+            self.assertEqual(earlier & {"LedgerStarted", "UsageGap"}, set())
 
     def assert_ranks(self, ledger, answers):
         """The usage index, which older releases lack, agrees with what that one counted."""
@@ -134,7 +151,7 @@ class ReleasedLedger:
                 self.assertEqual(ranked[key], (old["body"]["total"], old["body"]["cost"]))
 
     def assert_answers(self, ledger, answers):
-        self.assert_reads(ledger, answers)
+        self.assert_moved_only_if_old(ledger, self.assert_reads(ledger, answers))
         self.assert_says_the_same(answers["verdicts"], verdicts_of(ledger, answers["tokens"]))
 
     def assert_verifies(self, ledger, checkpoint):
@@ -154,7 +171,7 @@ class ReleasedLedger:
         ledger = self.ledger(self.stopped)
         self.assert_verifies(ledger, self.kept / "export" / "checkpoint")
         self.assert_answers(ledger.start(), self.answers)
-        History(ledger, max(TESTS_OF_FORMAT), "later").write()
+        History(ledger, NEWEST_FORMAT, "later").write()
         ledger.ask("POST", f"/v1/keys/{self.ids['plain']}:revoke", {})
         ledger.restart()
         self.assertEqual(ledger.verdict(self.answers["tokens"]["plain"], {})["code"], "revoked")
@@ -172,13 +189,16 @@ class ReleasedLedger:
         ledger.arguments.append("--rebuild")
         self.assert_answers(ledger.start(), self.answers)
 
-    def test_after_the_move_to_format_6_it_gives_the_same_answers(self) -> None:
+    def test_in_the_newest_format_it_gives_the_same_answers(self) -> None:
         ledger = self.ledger(self.stopped).start()
-        self.assertEqual(ledger.ask("POST", "/v1/ledger:upgrade", {"format": 6})["format"], 6)
+        moved = ledger.ask("POST", "/v1/ledger:upgrade", {"format": NEWEST_FORMAT})
+        self.assertEqual(moved["format"], NEWEST_FORMAT)
         self.assert_reads(ledger, self.answers)
         ledger.arguments.append("--rebuild")
         ledger.restart()
-        self.assert_answers(ledger, self.answers)
+        self.assert_reads(ledger, self.answers)
+        verdicts = verdicts_of(ledger, self.answers["tokens"])
+        self.assert_says_the_same(self.answers["verdicts"], verdicts)
 
     def test_its_backup_is_restored(self):
         ledger = self.ledger()
@@ -234,12 +254,15 @@ class ReleasedLedgerOfFormat3(ReleasedLedger):
             self.assertEqual(files_with(one.data, self.notes["traces"]), [])
             self.assert_verifies(one, self.stopped / "checkpoint")
 
-    def assert_sessions_go_on(self, ledger):
-        shown = recording.shown_to_sessions(ledger, self.notes)
-        self.assert_says_the_same(self.notes["shown_to_sessions"], shown)
+    def assert_sessions(self, ledger):
+        """The portal's tokens of this format lack the marks by which an erasure ends them."""
+        shown = recording.shown_to_console(ledger, self.notes)
+        self.assert_says_the_same(self.notes["shown_to_sessions"][0], shown)
+        portal = ledger.client(self.notes["portal_token"])
+        self.assertEqual(portal.get(recording.PORTAL_KEYS).status, 401)
 
-    def test_its_sessions_go_on(self):
-        self.assert_sessions_go_on(self.ledger(self.stopped).start())
+    def test_its_sessions_go_on_if_an_erasure_can_end_them(self):
+        self.assert_sessions(self.ledger(self.stopped).start())
 
     def test_its_archive_has_the_checks_that_were_removed(self):
         archived = self.notes["archived"]
@@ -263,8 +286,9 @@ class ReleasedLedgerOfFormat4(ReleasedLedgerOfFormat3):
             self.assertTrue(notice.is_signed_with(secret))
         self.assertEqual(notice.headers["x-team"], "billing")
 
-    def assert_sessions_go_on(self, ledger):
-        super().assert_sessions_go_on(ledger)
+    def assert_sessions(self, ledger):
+        shown = recording.shown_to_sessions(ledger, self.notes)
+        self.assert_says_the_same(self.notes["shown_to_sessions"], shown)
         ledger.ask("GET", "/v1/workspaces/acme", token=self.notes["person_token"])
         with contextlib.closing(FakeProvider()) as provider:
             job = provider.exchange(ledger.root, self.notes["workload"], self.notes["job_token"])
@@ -286,13 +310,84 @@ class ReleasedLedgerOfFormat6(ReleasedLedgerOfFormat4):
         self.assertEqual(ledger.ask("GET", path)["quota"]["remaining"], before)
 
 
+class ReleasedLedgerWithOpenBills(ReleasedLedgerOfFormat6):
+    """It also has customers in the middle of everything; see open_bills.py."""
+
+    def recorded(self, path):
+        return self.answers["reads"][path]["body"]
+
+    def bill(self, owner):
+        """The customer's recorded limits, and their open statement."""
+        statement, *_ = self.recorded(f"{CUSTOMERS}/{owner}/statements")["items"]
+        self.assertFalse(statement["final"])
+        return self.recorded(f"{CUSTOMERS}/{owner}")["limits"], statement
+
+    def test_the_history_has_overage_of_each_kind_with_and_without_a_cap(self):
+        for kind in ("named", "quota") if self.format >= 7 else ("named",):
+            for owner, allowed in (f"{kind}-overage", 200), (f"{kind}-cap", 90):
+                limits, statement = self.bill(owner)
+                quota = limits["namedLimits"]["monthly"] if kind == "named" else limits["quota"]
+                self.assertEqual((quota.get("meter", "cost"), quota["overage"]), ("cost", allowed))
+                self.assertIn(quota["overageUsed"], range(1, allowed))
+                split = statement["fromPlan"], statement["fromCredits"], statement["overage"]
+                self.assertEqual(split, (100, 20, quota["overageUsed"]))
+            self.assertEqual(self.recorded(f"{CUSTOMERS}/{kind}-cap")["overageCaps"], {"cost": 90})
+        (emails,) = self.bill("named-overage")[1]["meterLines"]
+        self.assertEqual(
+            (emails["fromPlan"], emails["fromCredits"], emails["overage"]), (10, 3, 12)
+        )
+
+    def test_the_history_has_credits_a_debt_and_a_resting_debt(self):
+        limits, statement = self.bill("credits")
+        self.assertIn(statement["fromCredits"], range(1, 500))
+        self.assertEqual(limits["quota"]["credits"], 500 - statement["fromCredits"])
+        limits, statement = self.bill("debt")
+        self.assertLess(limits["quota"]["remaining"], 0)
+        self.assertEqual(statement["overage"], -limits["quota"]["remaining"])
+        # It is billed, denies nothing, and returns with its quota, less 15 credits.
+        limits, statement = self.bill("resting-debt")
+        self.assertGreater(limits["quota"]["remaining"], 0)
+        self.assertEqual(statement["overage"], 60)
+        self.assertEqual(self.notes["settled"]["resting-debt, credit"]["quota"]["remaining"], -45)
+
+    def test_the_history_has_a_trade(self):
+        lines = self.bill("trade")[1]["lines"]
+        traded = {one["environment"]: one["cost"] for one in lines if one["adjustment"]}
+        self.assertEqual(traded, {"live": -10, "staging": 10})
+
+    def test_the_history_has_a_lease_that_was_never_returned(self):
+        limits, statement = self.bill("lease")
+        path = f"/v1/keys/{statement['customer']}/leases"
+        for answers in self.notes["before_crash"], self.answers:
+            (lease,) = answers["reads"][path]["body"]["items"]
+            self.assertGreater(lease["unused"], 0)
+        used = limits["quota"]["limit"] - limits["quota"]["remaining"]
+        self.assertEqual(used, statement["cost"] + lease["unused"])
+
+    def test_the_history_has_an_account_that_the_portal_made(self):
+        account = self.recorded(f"/v1/keys/{self.ids['shared limits']}")
+        self.assertEqual(
+            (account["name"], account["resource"]["kind"]), ("Shared limits", "portal")
+        )
+        self.assertIn(account["quota"]["remaining"], range(1, 100 - 20 - 15 + 1))
+        for name in "sharing", "sharing, second":
+            self.assertEqual(self.recorded(f"/v1/keys/{self.ids[name]}")["account"], account["id"])
+
+    def test_its_open_bills_end_as_they_did_under_the_release(self):
+        ledger = self.ledger(self.stopped).start()
+        self.assert_says_the_same(self.notes["settled"], settle(ledger))
+        ledger.stop()
+        self.assert_verifies(ledger, self.stopped / "checkpoint")
+
+
 TESTS_OF_FORMAT = {1: ReleasedLedger, 2: ReleasedLedger, 3: ReleasedLedgerOfFormat3}
 TESTS_OF_FORMAT |= {4: ReleasedLedgerOfFormat4, 5: ReleasedLedgerOfFormat4}
-TESTS_OF_FORMAT |= {6: ReleasedLedgerOfFormat6}
 
 
-def add_ledger_case(module, source, release, format):
-    """`source` is a class that provides the recording."""
-    bases = source, TESTS_OF_FORMAT[format], unittest.TestCase
-    name = f"{source.__name__}Format{format}Of_{release.commit}"
-    add_case(module, bases, name, release=release, format=format)
+def add_ledger_case(module, source, commit, format):
+    """`source` is a class that provides the recording. Those since 0.6.0 have open bills."""
+    newer = ReleasedLedgerOfFormat6 if commit == "b31b9bd" else ReleasedLedgerWithOpenBills
+    bases = source, TESTS_OF_FORMAT.get(format, newer), unittest.TestCase
+    add_case(
+        module, bases, f"{source.__name__}Format{format}Of_{commit}", commit=commit, format=format
+    )

@@ -1,14 +1,14 @@
-"""The operator moves a ledger to format 5, which then has the settings of each run."""
+"""A request or a feature moves a ledger to a newer format. It has the settings of each run."""
 
 import json
 
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import EdgeCase, LightEdge, make_group, url_of
-from harness.program import Server, eventually, run_program
-from harness.terminal import TerminalCase, on_terminal
+from harness.light_edge import LightEdge, make_group
+from harness.program import eventually
+from harness.terminal import TerminalCase
 
-UPGRADE = "/v1/ledger:upgrade", {"format": 5}
-ADVICE = "keyledger ledger upgrade"
+UPGRADE = "/v1/ledger:upgrade", {"format": 7}
+MOVED = "X-Ledger-Format-Moved"
 
 
 def events(client, kind):
@@ -21,67 +21,59 @@ def stated(client, count):
 
 
 class Upgrade(TerminalCase):
-    format = 4
+    format = 6
 
-    def test_it_happens_once_on_request_and_a_restore_that_loses_it_is_noticed(self):
-        self.assertIn(ADVICE, self.server.log_path.read_text())
-        self.assertRegex(self.cli("doctor").stdout, f"warn +audit trail.*sign-ins.*{ADVICE}")
+    def test_it_happens_once_on_request(self):
         bound = self.admin(["*"], resource={"kind": "workspace", "id": "system"})
         for key in bound, self.admin(["cluster:write"]):
             self.problem(self.server.client(key.token).post(*UPGRADE), 403)
         for body in {}, {"format": 4}, {"format": 8}:
             self.blames(self.root.post(UPGRADE[0], body), "/format")
-        self.assertEqual(events(self.root, "FormatRaised,SettingsStated"), [])
+        self.assertEqual(self.one("ledger", "upgrade", "--to", "6")["format"], 6)
+        (created,) = events(self.root, "FormatRaised")
         operator = self.admin(["*"])
-        backup = self.server.directory / "backup"
-        self.cli("backup", "--to", backup)
 
         first = self.cli("ledger", "upgrade", "--reason", "audit", token=operator.token)
-        self.assertIn("moved the ledger to format 5", first.stderr)
+        self.assertIn("moved the ledger to format 7", first.stderr)
         # The second start reads a snapshot.
         self.server.arguments = ["--snapshot-every-events", "1"]
         self.restart()
         eventually(lambda: "snapshot_written" in self.server.log_path.read_text())
         self.restart()
-        again = self.cli("ledger", "upgrade")
-        self.assertEqual((again.stdout, again.stderr), (first.stdout, ""))
-        (event,) = events(self.root, "FormatRaised")
+        for flags in (), ("--to", "6"):
+            again = self.cli("ledger", "upgrade", *flags)
+            self.assertEqual((again.stdout, again.stderr), (first.stdout, ""))
+        _, event = events(self.root, "FormatRaised")
         self.assertEqual((event["actor"]["id"], event["reason"]), (operator.id, "audit"))
-        since = {"format": 5, "since": event["time"], "sinceSeq": event["seq"]}
+        since = {"format": 7, "since": created["time"], "sinceSeq": created["seq"]}
         self.assertEqual(json.loads(first.stdout), since)
-        self.assertEqual(self.server.log_path.read_text().count(ADVICE), 1)
-        self.assertRegex(self.cli("doctor").stdout, "ok +audit trail")
-        self.restore_and_compare(backup)
-
-    def restore_and_compare(self, backup):
-        copy = Server()
-        self.addCleanup(copy.close)
-        self.server.stop()
-        signing_key = "--log-key", self.server.data / "log.key"
-        self.cli("restore", "--from", backup, "--data", copy.data, *signing_key)
-        copy.start()
-        there = {"KEYLEDGER_URL": url_of(copy)}
-        compare = "keys", "compare", "--with", self.server.data, "--revoke", "--yes"
-        self.assertIn(ADVICE, self.cli(*compare, environment=there, status=5).stderr)
-        self.cli("ledger", "upgrade", environment=there)
-        self.assertNotIn(ADVICE, self.cli(*compare, environment=there).stderr)
-        self.server.start()
 
 
-class NewLedger(TerminalCase):
-    format = 5
+class MovedByCommand(TerminalCase):
+    format = 6
 
-    def test_init_takes_the_format_that_it_is_given(self):
-        self.assertEqual(self.one("ledger", "upgrade")["sinceSeq"], 1)
-        data = self.server.directory / "plain"
-        for flags in ("0",), ("8",), ("5", "--recover"):
-            self.cli("init", "--data", data, "--format", *flags, status=78)
-        held = {"KEYLEDGER_FORMAT_MAX": "4"}
-        self.cli("init", "--data", data, "--format", "5", environment=held, status=78)
-        self.assertIn(ADVICE, on_terminal(("init", "--data", data, "--format", "4"), {})[1])
-        self.cli("init", "--data", data, "--format", "5", "--if-missing")
-        self.assertRegex(run_program("doctor", "--data", data).stdout, "warn +audit trail")
+    def test_the_command_that_moves_the_format_says_so(self):
+        create = "plans", "create", "--workspace", self.workspace(), "--quota", "9/month"
+        self.assertNotIn("format", self.cli(*create, "hard").stderr)
+        moved = self.cli(*create, "--overage", "5", "soft")
+        self.assertIn("has moved the ledger to format 7", moved.stderr)
+        self.assertNotIn("format", self.cli(*create, "--overage", "9", "softer").stderr)
 
+
+class MovedThroughAnotherNode(ClusterCase):
+    format = 6
+    voters, edges = 1, 1
+
+    def test_the_header_reaches_its_client(self):
+        self.cluster.wait_for_format(7)
+        leader, edge = self.cluster.nodes
+        path = f"/v1/workspaces/{self.workspace(leader)}/customers"
+        for owner, overage, moved in ("ada", None, None), ("bob", 0, "7"), ("cy", 5, None):
+            answer = edge.root().put(f"{path}/{owner}", {"quota": {"limit": 9, "overage": overage}})
+            self.assertEqual((answer.status, answer.header(MOVED)), (201, moved))
+
+
+class Settings(TerminalCase):
     def settings_with(self, *flags):
         self.server.arguments = list(flags)
         self.restart()
@@ -111,61 +103,33 @@ class NewLedger(TerminalCase):
         self.assertRegex(settings["trusted_proxies"], r"^127\.1\.0\.0.*\.\.\. sha256:\w{64}$")
 
 
-class BeyondFormat5(TerminalCase):
-    format = 5
-
-    def test_it_takes_a_flag(self):
-        first = self.one("ledger", "upgrade")
-        self.assertEqual(first["format"], 5)
-        moved = self.cli("ledger", "upgrade", "--to", "6")
-        self.assertIn("moved the ledger to format 6", moved.stderr)
-        self.restart()
-        for flags in (), ("--to", "6"):
-            self.assertEqual(self.one("ledger", "upgrade", *flags), first | {"format": 6})
-        raised = events(self.root, "FormatRaised")
-        self.assertEqual([event["data"]["format"] for event in raised], [5, 6])
-
-
-class MovedByFeature(EdgeCase):
-    format = 4
-
-    def test_the_moment_and_the_settings_are_known_too(self):
-        home = self.workspace()
-        self.assertNotIn("requestsSince", self.root.get("/v1/cluster").json)
-        self.expect(self.root.put(f"/v1/workspaces/{home}/customers/ada", {}), 201)
-        since = self.root.get("/v1/cluster").json["requestsSince"]
-        self.assertEqual(since, events(self.root, "KeyCreated")[-1]["time"])
-        self.edge(self.group(home), "--usage-detail", "each")
-        details = [run["settings"]["usage.detail"] for run in stated(self.root, 2)]
-        self.assertCountEqual(details, ["folded", "each"])
-
-
 class Fleet(ClusterCase):
-    format = 4
+    format = 6
     voters = 1
 
-    def test_it_waits_for_every_node_and_then_each_states_its_settings(self):
+    def test_it_waits_for_every_node_and_each_run_states_its_settings(self):
         leader = self.cluster.nodes[0]
         root = leader.root()
         node = self.cluster.add("--edge")
         usual = node.arguments
-        node.arguments = [*usual, "--format-max", "4"]
-        node.restart()
 
-        def last_reads(number):
-            return f"reads.{number}" in events(root, "LedgerStarted")[-1]["data"]["version"]
+        def restart_reading(number, *flags):
+            def is_announced():
+                return f"reads.{number}" in events(root, "LedgerStarted")[-1]["data"]["version"]
 
-        eventually(lambda: last_reads(4), 20)
+            node.arguments = [*usual, *flags]
+            node.restart()
+            eventually(lambda: is_announced() and node.is_ready(), 20)
+
+        stated(root, 2)
+        restart_reading(6, "--format-max", "6")
         self.assertEqual(self.expect(root.post(*UPGRADE), 409)["rule"], "upgrade_unfinished")
-        node.arguments = [*usual, "--trusted-proxies", "127.0.0.2/32"]
-        node.restart()
-        eventually(lambda: last_reads(7) and node.is_ready(), 20)
+        stated(root, 3)
+        restart_reading(7, "--trusted-proxies", "127.0.0.2/32")
         group = make_group(leader, "edges", [self.workspace(leader)])
         edge = LightEdge(leader, group, "--trusted-proxies", "127.0.0.3/32")
         self.addCleanup(edge.close)
         edge.start()
         self.expect(node.root().post(*UPGRADE))
-        stated(root, 3)
-        node.restart()
-        proxies = [run["settings"]["trusted_proxies"][:9] for run in stated(root, 4)]
-        self.assertCountEqual(proxies, ["127.0.0.0", "127.0.0.2", "127.0.0.2", "127.0.0.3"])
+        proxies = [run["settings"]["trusted_proxies"][:9] for run in stated(root, 5)]
+        self.assertCountEqual(proxies, [*["127.0.0.0"] * 3, "127.0.0.2", "127.0.0.3"])

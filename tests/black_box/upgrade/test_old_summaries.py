@@ -1,41 +1,25 @@
-"""The usage of accounts on days that a release before 0.4.0 summarized."""
+"""The usage of accounts on days that 0.2.0 and 0.3.0 summarized, and whose details they removed.
 
-import contextlib
-import json
-import lzma
-import math
-import subprocess
-import time
-import unittest
+Each account is named after what happened to it. One key moved from `left` through `joined`.
+"""
+
 from typing import Any
 
-from harness.program import tool
+from upgrade.stored import StoredCase
 
-from upgrade.history import Ledger
-from upgrade.old_summaries import SUMMARIZING, USAGE, stored_summaries
-from upgrade.released import TODAY
+USAGE = "/usage?bucket=1d&since=-30d"
 
 
 def units(usage: dict[str, Any]) -> list[tuple[str, int, int]]:
     return [(day["start"], day["cost"], day.get("refunded", 0)) for day in usage["items"]]
 
 
-class OldSummaries(unittest.TestCase):
+class OldSummaries(StoredCase):
     def test_an_account_keeps_the_units_that_the_release_showed(self) -> None:
-        for release in SUMMARIZING:
-            with self.subTest(release.commit), contextlib.closing(Ledger(TODAY, 0)) as ledger:
-                subprocess.run(
-                    [tool("tar", "tar"), "--extract", "--no-same-owner", "--file=-"],
-                    input=lzma.decompress(stored_summaries(release).read_bytes()),
-                    cwd=ledger.directory,
-                    check=True,
-                )
-                (ledger.directory / "stopped").rename(ledger.data)
-                notes = json.loads((ledger.directory / "notes.json").read_text())
-                ledger.root_token = notes["root_token"]
-                ledger.move_clock(math.ceil(notes["time"] - time.time()))
-                ledger.start()
-                old = notes["usage"]
+        for commit in "ff156c8", "48c2894":
+            with self.subTest(commit):
+                ledger = self.ledger(f"summaries-{commit}").start()
+                old = self.notes["usage"]
                 new = {
                     name: ledger.ask("GET", f"/v1/keys/{usage['keyId']}{USAGE}")
                     for name, usage in old.items()

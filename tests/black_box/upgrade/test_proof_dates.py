@@ -12,16 +12,11 @@ from audit.test_outdated_seals import both_verifiers
 from harness.cases import LedgerCase
 from harness.program import eventually, run_program
 
-from upgrade.released import TODAY
-
 
 class ProofDates(LedgerCase):
     config = 'seal_interval = "1h"\n'
-    program = TODAY
 
     def setUp(self):
-        self.server.binary = self.program.binary
-        self.restart()
         self.url = f"http://{self.server.host}:{self.server.port}"
         self.home, is_done = self.workspace(), threading.Event()
         self.quiet, busy = self.key(self.home), self.key(self.workspace())

@@ -1,6 +1,6 @@
-"""Today's program and the releases since 0.4.0 agree on balances and statements.
+"""Today's program and the last release agree on balances and statements.
 
-They do so side by side and after an upgrade, in the highest format of the release.
+They do so side by side and after an upgrade.
 """
 
 import collections
@@ -19,8 +19,8 @@ from harness.moved_clock import DAY, QUIET_MOMENT, MovedClock
 from harness.program import Server, eventually
 
 from upgrade.history import Ledger
-from upgrade.recorded_ledgers import differences
-from upgrade.released import TODAY, Program, RunsProgram, add_case, releases_reading
+from upgrade.recorded_ledgers import NEWEST_FORMAT, differences
+from upgrade.released import RELEASE, RELEASED_FORMATS, TODAY, AgedNode
 from upgrade.rolling_traffic import Key, Persistent
 
 SECONDS = 60
@@ -34,8 +34,8 @@ PLANS = {
 SPLIT = "fromPlan", "fromCredits", "overage"
 WITH_RECEIPT = {"X-Keyledger-Receipt": "true"}
 
-# For each customer: an action, its argument, and the units that then remain. None stands where
-# 0.4.0 is wrong: the result may depend on the leader there, but all nodes must show the same.
+# For each customer: an action, its argument, and the units that then remain. With None, all nodes
+# need only show the same.
 Month = dict[str, list[tuple[str, int | str, int | None]]]
 FIRST_MONTH: Month = {
     "credited": [("plan", "small", 100), ("credit", 500, 600), ("check", 400, 200)],
@@ -60,14 +60,14 @@ SECOND_MONTH: Month = {
 }
 
 
-class Billing:
-    release: Program
+class Billing(unittest.TestCase):
+    format = RELEASED_FORMATS[-1]
 
     def open_shop(self, nodes: list[Server], clock: MovedClock) -> None:
         self.nodes, self.clock = nodes, clock
         self.keys: dict[str, Key] = {}
         self.connect()
-        upgrade = "POST", "/v1/ledger:upgrade", {"format": self.release.format}, (200, 409)
+        upgrade = "POST", "/v1/ledger:upgrade", {"format": self.format}, (200, 409)
         eventually(lambda: self.ask(*upgrade).status == 200, SECONDS, "the release's format")
         shop = {"slug": "shop", "name": "Shop", "prefix": "shop"}
         environments = [{"name": "live", "tag": "live"}]
@@ -133,14 +133,18 @@ class Billing:
 
 
 class UpgradedServer(Billing):
+    format = RELEASED_FORMATS[0]
+
     def restart(self, ledger: Ledger, *arguments: str) -> None:
         ledger.stop()
         ledger.program, ledger.arguments = TODAY, list(arguments)
         ledger.start()
         self.connect()
 
-    def test_balances_and_statements_outlast_a_rebuild_and_the_move_to_format_6(self) -> None:
-        ledger = Ledger(self.release, int(QUIET_MOMENT - time.time()))
+    def test_balances_and_statements_outlast_a_rebuild_and_the_move_to_the_newest_format(
+        self,
+    ) -> None:
+        ledger = Ledger(RELEASE, int(QUIET_MOMENT - time.time()))
         self.addCleanup(ledger.close)
         ledger.init()
         self.open_shop([ledger.start()], ledger.clock)
@@ -157,7 +161,7 @@ class UpgradedServer(Billing):
             }
 
         released = answers()
-        for number in range(self.release.format, 7):
+        for number in range(self.format, NEWEST_FORMAT + 1):
             for arguments in (), ("--rebuild",):
                 self.restart(ledger, *arguments)
                 upgraded = self.ask("POST", "/v1/ledger:upgrade", {"format": number})
@@ -168,12 +172,7 @@ class UpgradedServer(Billing):
         used = [one for one in self.final_statements(ledger).values() if one["cost"]]
         self.assertGreater(len(used), len(self.keys))
         for one in used:
-            split = [one[part] for part in SPLIT]
-            if self.release.format >= 6:
-                self.assertEqual(sum(split), one["cost"], one)
-            else:
-                # Nothing says how units from before the move were paid. The next period has none.
-                self.assertEqual(split, [None] * len(SPLIT), one)
+            self.assertEqual(sum(one[part] for part in SPLIT), one["cost"], one)
         credits = self.balance("indebted")["credits"]
         self.act("indebted", "charge", 100 + credits + 7)
         (current,) = self.read(f"{HOME}/customers/indebted/statements?period=current")["items"]
@@ -182,20 +181,15 @@ class UpgradedServer(Billing):
         ledger.run("audit", "verify", "--data", ledger.data, "--derived")
 
 
-class SteadyNode(RunsProgram, Node):
-    pass
-
-
 class MixedVoters(Cluster):
     """Released voters and today's alternate, with one clock."""
 
-    def __init__(self, release: Program, clock: MovedClock, voters: int) -> None:
-        self.release, self.clock = release, clock
+    def __init__(self, clock: MovedClock, voters: int) -> None:
+        self.clock = clock
         super().__init__(voters)
 
     def make_node(self) -> Node:
-        node = SteadyNode()
-        node.program = TODAY if len(self.nodes) % 2 else self.release
+        node = AgedNode(TODAY if len(self.nodes) % 2 else RELEASE)
         node.environment = self.clock.environment
         return node
 
@@ -203,14 +197,14 @@ class MixedVoters(Cluster):
 class Leaders(Billing):
     def open_cluster(self, voters: int) -> list[Node]:
         clock = MovedClock(self.enterContext(tempfile.TemporaryDirectory()), QUIET_MOMENT)
-        cluster = MixedVoters(self.release, clock, voters)
+        cluster = MixedVoters(clock, voters)
         self.addCleanup(cluster.close)
         self.open_shop(cluster.nodes, clock)
         return cluster.nodes
 
     def verify_each_other(self, old: Node, new: Node) -> None:
         """The way back stays open: the release derives the rows that today's program has stored."""
-        self.assertEqual(self.read("/v1/cluster", new)["format"], self.release.format)
+        self.assertEqual(self.read("/v1/cluster", new)["format"], self.format)
         for node in self.nodes:
             node.stop()
         old.run("audit", "verify", "--data", new.data, "--derived")
@@ -342,7 +336,7 @@ class RandomHistory(Leaders):
 
     def take_turn(self) -> None:
         small, large = self.LIMITS
-        # Here the versions decide differently: 0.5.0 returns credits that the check never spent.
+        # The refund must not return credits that its check never spent.
         upgrade = [("plan", small), ("credit", 90), ("check", small + 90), ("plan", large)]
         upgrade += [("check", 15), ("receipt", 0)]
         steps = [(f"plain-{len(self.keys)}", *step) for step in upgrade]
@@ -374,9 +368,3 @@ class RandomHistory(Leaders):
             billed[one["owner"]] += sum(line[part] for line in lines for part in SPLIT)
         self.assertEqual(billed, self.used)
         self.verify_each_other(old, new)
-
-
-for release in releases_reading(5):
-    for tests in UpgradedServer, MixedCluster, *([RandomHistory] if release.format >= 6 else []):
-        name = f"{tests.__name__}Of_{release.commit}"
-        add_case(globals(), (tests, unittest.TestCase), name, release=release)

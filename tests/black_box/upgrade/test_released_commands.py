@@ -1,15 +1,16 @@
-"""Today's program accepts every command and flag that the help of a release lists."""
+"""Today's program accepts every command and flag that the last release's help lists."""
 
 import re
 import unittest
 
 from harness.program import run_program
-from harness.terminal import USAGE
 
-from upgrade.released import RELEASES, TODAY
+from upgrade.released import RELEASE, TODAY
 
 COMMAND = re.compile(r"^  ([a-z-]+(?: [a-z-]+)?)  +\S", re.MULTILINE)
 FLAG = re.compile(r"^  (?:(-\w), )?(--[\w-]+)( (?=\S))?", re.MULTILINE)
+# The changelog gives the step for each.
+REMOVED = {("init", "--format")}
 
 
 class Spellings(unittest.TestCase):
@@ -17,12 +18,6 @@ class Spellings(unittest.TestCase):
         result = run_program(*words, "--help", binary=program.binary)
         self.assertEqual(result.returncode, 0, result.stderr)
         return result.stdout
-
-    def commands_of(self, release):
-        listed = run_program("help", "--all", binary=release.binary).stdout
-        commands = COMMAND.findall(listed or self.help_of(release))
-        self.assertIn("keys create", commands)
-        return commands
 
     def flags_of(self, program, words):
         """Returns the letter and name of each flag, and whether it takes a value."""
@@ -32,18 +27,14 @@ class Spellings(unittest.TestCase):
         return set(FLAG.findall(text.partition("\nFlags:\n")[2]))
 
     def test_every_released_command_and_flag_is_accepted(self):
-        for release in RELEASES:
-            self.assertIn(("-o", "--output", " "), self.flags_of(release, ["keys", "list"]))
-            for command in self.commands_of(release):
-                with self.subTest(release=release.commit, command=command):
-                    words = command.split()
-                    today = self.flags_of(TODAY, words)
-                    # A flag may have gained a letter.
-                    today |= {("", name, has_value) for _, name, has_value in today}
-                    unlisted = self.flags_of(release, words) - today
-                    for letter, name, has_value in unlisted:
-                        self.assertTrue(has_value and not letter, name)
-                        result = run_program(*words, name)
-                        self.assertEqual(
-                            (result.returncode, result.stderr), (USAGE, f"{name}: needs a value\n")
-                        )
+        self.assertIn(("-o", "--output", " "), self.flags_of(RELEASE, ["keys", "list"]))
+        commands = COMMAND.findall(run_program("help", "--all", binary=RELEASE.binary).stdout)
+        self.assertIn("keys create", commands)
+        for command in commands:
+            with self.subTest(command):
+                words = command.split()
+                today = self.flags_of(TODAY, words)
+                # A flag may have gained a letter.
+                today |= {("", name, has_value) for _, name, has_value in today}
+                missing = {(command, name) for _, name, _ in self.flags_of(RELEASE, words) - today}
+                self.assertEqual(missing, {one for one in REMOVED if one[0] == command})

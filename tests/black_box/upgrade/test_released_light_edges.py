@@ -6,12 +6,10 @@ from harness.light_edge import make_group
 from harness.program import eventually
 
 from upgrade.history import History, Ledger
-from upgrade.released import TODAY, AgedLightEdge, add_case, releases_reading
+from upgrade.released import RELEASE, RELEASED_FORMATS, TODAY, AgedLightEdge
 
 
-class MixedLightEdges:
-    release = None
-
+class MixedLightEdges(unittest.TestCase):
     def expect_code(self, edge, token, code):
         def has_code():
             return edge.client().post("/v1/verify", {"token": token}).json["code"] == code
@@ -27,18 +25,15 @@ class MixedLightEdges:
     def upgrade_an_edge_of(self, program):
         voter = Ledger(program, 0)
         self.addCleanup(voter.close)
-        voter.format = 4
         voter.init()
-        history = History(voter.start(), 4, "acme")
+        history = History(voter.start(), RELEASED_FORMATS[-1], "acme")
         history.write_workspace()
-        workspaces, has_meters = ["acme"], self.release.format >= 6
-        if has_meters:
-            history.write_price_list()
-            history.write_metered_customers()
-            workspaces.append("metered-acme")
-        edge = AgedLightEdge(voter, make_group(voter, "edges", workspaces, ()))
+        history.write_price_list()
+        history.write_metered_customers()
+        history.write_overage()
+        edge = AgedLightEdge(voter, make_group(voter, "edges", ["acme", "metered-acme"]))
         self.addCleanup(edge.close)
-        for edge.program in (self.release, TODAY, self.release):
+        for edge.program in (RELEASE, TODAY, RELEASE):
             path = history.key("counted", quota={"limit": 100})
             token = history.tokens["counted"]
             edge.start()
@@ -46,17 +41,11 @@ class MixedLightEdges:
             self.assertLess(voter.ask("GET", path)["quota"]["remaining"], 100)
             voter.ask("POST", f"{path}:revoke", {})
             self.expect_code(edge, token, "revoked")
-            if has_meters:
-                self.expect_meters(edge, history)
+            self.expect_meters(edge, history)
             edge.stop()
 
     def test_an_edge_is_upgraded_and_rolled_back_under_a_released_voter(self):
-        self.upgrade_an_edge_of(self.release)
+        self.upgrade_an_edge_of(RELEASE)
 
     def test_an_edge_is_upgraded_and_rolled_back_under_todays_voter(self):
         self.upgrade_an_edge_of(TODAY)
-
-
-for release in releases_reading(4):
-    bases = MixedLightEdges, unittest.TestCase
-    add_case(globals(), bases, f"Beside_{release.commit}", release=release)

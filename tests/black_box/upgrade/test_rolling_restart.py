@@ -1,6 +1,6 @@
-"""Nodes restart one after the other under clients, and the format rises with the last of them.
+"""Nodes restart one after the other under clients, and the format can rise after the last of them.
 
-Today's program with `--format-max 1` stands for an older one, so no released program is needed.
+Today's program with `--format-max 6` stands for an older one, so no released program is needed.
 """
 
 import re
@@ -8,13 +8,13 @@ import re
 from harness.budget import budget
 from harness.program import START_SECONDS, HarnessError, eventually, in_threads
 
-from upgrade.released import TODAY
+from upgrade.released import TODAY, AgedNode
 from upgrade.rolling_traffic import Spender, Traffic
-from upgrade.test_rolling_upgrade import DEFAULT_ELECTION, LIMIT, SECONDS, AgedNode, Rolling
+from upgrade.test_rolling_upgrade import DEFAULT_ELECTION, LIMIT, SECONDS, STEPS, WORKSPACE, Rolling
 
 LAST_UNITS = budget(1500, 8000)
 CONFIGURATION = 78
-HELD_BACK = TODAY.held_to(1)
+HELD_BACK = TODAY.held_to(6)
 
 
 class Restart(Rolling):
@@ -36,19 +36,22 @@ class Upgrade(Rolling):
     def test_what_is_newer_is_written_once_the_last_node_reads_it(self):
         self.begin(HELD_BACK)
         key = self.key(quota={"limit": LIMIT, "window": None})
-        lease = {"quota": {"lease": True}}
+        plan = {"slug": "pro", "quota": {"limit": 500, "window": "year", "overage": 80}}
+        create = "POST", f"/v1/workspaces/{WORKSPACE}/plans", plan
         writers = self.writers(2)
         spenders = [Spender(self.cluster, number, key.token) for number in range(3)]
         with Traffic([*writers, *spenders]) as traffic:
             *others, last = self.leader_last()
             for node in others:
                 self.restart(node, TODAY, traffic)
-            refused = self.led_by(others[0], lambda: self.change(key, lease, (409,)))
+            refused = self.led_by(others[0], lambda: self.asker.ask(*create, (409,)))
             self.assertEqual(refused.json["rule"], "upgrade_unfinished")
-            self.assertEqual(self.status(others[0])["format"], 1)
-            self.assertEqual(self.leases(), [])
+            self.assertEqual(self.status(others[0])["format"], 6)
             self.restart(last, TODAY, traffic)
-            self.wait_for_format(2)
+            self.wait_for_format(6)
+            eventually(lambda: self.asker.ask(*create, (201, 409)).status == 201, SECONDS)
+            self.wait_for_format(7)
+            traffic.go_on(STEPS)
         self.note("rolling upgrade", traffic)
         self.hold_to(writers)
         self.assert_counted(key, spenders)
@@ -78,22 +81,24 @@ class LeftBehind(Rolling):
     """The ledger's format has risen, and somebody comes who can't read it."""
 
     def begin_and_upgrade_but_for_one(self):
-        """That one has said that it reads the newer format, and is down when that is agreed on."""
+        """That one has said that it reads the newer format, and is down when the ledger moves."""
         self.begin(HELD_BACK)
         away, other, last = self.leader_last()
         for node in (away, other):
             self.restart(node, TODAY)
 
         def have_said_it():
-            return sum((node["format"] or 0) > 1 for node in self.status(other)["nodes"]) == 2
+            return sum((node["format"] or 0) > 6 for node in self.status(other)["nodes"]) == 2
 
         eventually(have_said_it, SECONDS, "the formats of two nodes in the ledger")
-        self.wait_for_format(1)
+        self.wait_for_format(6)
         away.stop()
         last.stop()
         last.program = TODAY
         last.start()
-        self.wait_for_format(2, [other, last])
+        upgrade = "POST", "/v1/ledger:upgrade", {"format": 7}, (200, 409)
+        eventually(lambda: self.asker.ask(*upgrade).status == 200, SECONDS, "the format's move")
+        self.wait_for_format(7, [other, last])
         return away, [other, last]
 
     def ends(self, node, saying):
@@ -104,7 +109,7 @@ class LeftBehind(Rolling):
 
     def test_a_node_that_can_not_read_the_ledger_ends_and_says_why(self):
         node, up = self.begin_and_upgrade_but_for_one()
-        reason = "the ledger has format 2, but this node reads only up to 1"
+        reason = "the ledger has format 7, but this node reads only up to 6"
         self.ends(node, reason)  # which it hears from the others
         eventually(
             lambda: any("no_common_format" in other.log_path.read_text() for other in up),
@@ -114,7 +119,7 @@ class LeftBehind(Rolling):
         node.program = TODAY
         node.start()
         self.wait_until_whole()
-        self.wait_for_format(2)
+        self.wait_for_format(7)
         node.stop()
         self.ends(node, reason)  # which its own ledger says
 

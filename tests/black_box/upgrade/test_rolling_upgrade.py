@@ -1,6 +1,6 @@
 """Nodes that are restarted and upgraded one after the other, while clients write, check and spend.
 
-The older program is each of the released ones (tests/released/build). What clients noticed is
+The older program is the last release (tests/released/build). What clients noticed is
 printed, and written to build/test-logs/rolling-upgrade.txt.
 
 With the server's default timeout, an election can come at any moment on a busy machine. So every
@@ -8,13 +8,16 @@ call is made until it has an answer, and what needs a certain leader is repeated
 led throughout.
 """
 
+import contextlib
+import types
 import unittest
 
 from harness.budget import budget
-from harness.cluster import Cluster, Node, quick_election
-from harness.program import ROOT, eventually
+from harness.cluster import Cluster, quick_election
+from harness.light_edge import make_group
+from harness.program import ROOT, eventually, free_port
 
-from upgrade.released import RELEASES, TODAY, RunsProgram, add_case
+from upgrade.released import RELEASE, RELEASED_FORMATS, TODAY, AgedLightEdge, AgedNode, add_case
 from upgrade.rolling_traffic import COST, Persistent, Spender, Traffic, Writer
 
 FIGURES = ROOT / "build" / "test-logs" / "rolling-upgrade.txt"
@@ -24,14 +27,6 @@ LIMIT = 100_000_000
 WORKSPACE = "rolling"
 CUSTOMER = f"/v1/workspaces/{WORKSPACE}/customers/globex"
 DEFAULT_ELECTION = quick_election("it measures pauses with the server's own default", 0.5)
-OF_FORMAT_3 = {"allowedOrigins": ["https://app.example.com"]}
-OF_FORMAT_4 = {"allowedOrigins": ["tauri://localhost"]}
-
-
-class AgedNode(RunsProgram, Node):
-    def __init__(self, program, arguments=()):
-        super().__init__(arguments)
-        self.program = program
 
 
 class AgedCluster(Cluster):
@@ -152,46 +147,20 @@ class Rolling(unittest.TestCase):
 
 
 class FromRelease:
-    """`release` is the older program."""
+    """The last release has moved the ledger to `format`."""
 
-    release = None
+    format = None
     election = DEFAULT_ELECTION
-
-    def try_format_3(self, key, leader, refusal):
-        """While some node runs the released program."""
-        expected = (200,) if self.release.format >= 3 else (400, 409)
-        answer = self.led_by(leader, lambda: self.change(key, OF_FORMAT_3, expected, leader))
-        self.assertEqual(answer.status, 200 if self.release.format >= 3 else refusal, answer)
-        if answer.status == 409:
-            self.assertEqual(answer.json["rule"], "upgrade_unfinished")
-
-    def try_new_routes(self, key, leader, follower):
-        """The leader runs the released program, and the follower today's."""
-        rules = {f"/v1/keys/key_{'1' * 26}:suspend": (404, "key_not_found")}
-        if self.release.format < 4:
-            for path in (f"/v1/webhooks/wh_{'0' * 26}:rotate", "/v1/edge-groups"):
-                rules[path] = 409, "upgrade_unfinished"
-        if self.release.format < 3:
-            for path in (f"/v1/keys/{key.id}:charge", "/v1/erasures"):
-                rules[path] = 409, "upgrade_unfinished"
-
-        def ask(path):
-            answer = self.asker.ask("POST", path, {}, (400, 404, 409), node=follower)
-            return answer.status, answer.json.get("rule")
-
-        self.assertEqual(self.led_by(leader, lambda: {path: ask(path) for path in rules}), rules)
-        self.assertEqual(self.asker.ask("GET", "/v1/webhooks", node=follower).json["items"], [])
 
     def move_to_its_format(self):
         """Returns a key of a customer whose checks draw on an overdraft."""
-        upgrade = "POST", "/v1/ledger:upgrade", {"format": self.release.format}, (200, 409)
+        upgrade = "POST", "/v1/ledger:upgrade", {"format": self.format}, (200, 409)
         # 409: a node that has just joined hasn't said yet which formats it reads.
         eventually(lambda: self.asker.ask(*upgrade).status == 200, SECONDS, "the format's move")
-        self.wait_for_format(self.release.format)
+        self.wait_for_format(self.format)
         plan = {"slug": "pro", "quota": {"limit": LIMIT, "window": None, "overdraft": LIMIT // 100}}
-        if self.release.format >= 6:
-            calls = {"kind": "quota", "meter": "checks", "limit": 1, "window": "366d"}
-            plan["namedLimits"] = {"calls": calls | {"overage": "unlimited"}}
+        calls = {"kind": "quota", "meter": "checks", "limit": 1, "window": "366d"}
+        plan["namedLimits"] = {"calls": calls | {"overage": "unlimited"}}
         self.asker.ask("POST", f"/v1/workspaces/{WORKSPACE}/plans", plan, (201,))
         self.asker.ask("PUT", CUSTOMER, {"plan": "pro"}, (200, 201))
         return self.key(owner="globex")
@@ -206,82 +175,87 @@ class FromRelease:
         self.assertGreater(spender.accepted, 0)
         eventually(lambda: billed() >= spender.accepted, SECONDS, "all of the customer's checks")
         self.assertLessEqual(billed(), spender.accepted + spender.maybe_spent())
-        if self.release.format >= 6:
-            self.cluster.wait_until_applied()
-            for node in self.cluster.nodes:
-                limits = self.asker.ask("GET", CUSTOMER, node=node).json["limits"]
-                checks = (LIMIT - limits["quota"]["remaining"]) // COST
-                calls = limits["namedLimits"]["calls"]
-                self.assertEqual((calls["used"], calls["overageUsed"]), (checks, checks - 1))
+        self.cluster.wait_until_applied()
+        for node in self.cluster.nodes:
+            limits = self.asker.ask("GET", CUSTOMER, node=node).json["limits"]
+            checks = (LIMIT - limits["quota"]["remaining"]) // COST
+            calls = limits["namedLimits"]["calls"]
+            self.assertEqual((calls["used"], calls["overageUsed"]), (checks, checks - 1))
 
-    def test_a_cluster_is_upgraded_node_by_node_with_either_program_as_the_leader(self):
-        self.begin(self.release, voters=3, edges=1)
+    def start_light_edge(self):
+        """It keeps its port, as the nodes do."""
+        voters = self.cluster.nodes[:3]
+        edge = AgedLightEdge(voters, make_group(voters[0], "edges", [WORKSPACE]))
+        self.addCleanup(edge.close)
+        edge.program = RELEASE
+        return edge.start(listen=f"127.0.0.1:{free_port()}")
+
+    def test_a_cluster_is_upgraded_node_by_node_with_either_leader_and_goes_back(self):
+        self.begin(RELEASE, voters=3, edges=1)
         first, second, last, edge = self.cluster.nodes
-        self.wait_for_format(self.release.first_format)
         quota = {"limit": LIMIT, "window": None}
         counted, leased = self.key(quota=quota), self.key(quota={**quota, "lease": True})
-        widget = self.key()
+        billed = self.move_to_its_format()
+        light = self.start_light_edge()
+        fleet = types.SimpleNamespace(nodes=[*self.cluster.nodes, light], token=self.cluster.token)
         writers = self.writers(2)
-        spender = Spender(self.cluster, 0, counted.token)
-        lease_spender = Spender(self.cluster, 1, leased.token)
-        customers = []
-        if self.release.format >= 5:
-            customers.append(Spender(self.cluster, 2, self.move_to_its_format().token))
+        spender, lease_spender = Spender(fleet, 0, counted.token), Spender(fleet, 1, leased.token)
+        customer = Spender(fleet, 2, billed.token)
 
-        with Traffic([*writers, spender, lease_spender, *customers]) as traffic:
+        with Traffic([*writers, spender, lease_spender, customer]) as traffic:
 
             def lead(node):
+                """The light edge follows it too."""
                 self.led_by(node, lambda: traffic.go_on(STEPS))
+                key = self.key()
+                eventually(lambda: self.code(light, key.token) == "valid", SECONDS, "the new key")
+                self.asker.ask("POST", f"/v1/keys/{key.id}:revoke", {})
+                self.assertEqual(self.code(light, key.token), "revoked")
+
+            def restart_light_edge(program):
+                light.stop()
+                traffic.go_on(STEPS)
+                light.program = program
+                light.start(listen=f"127.0.0.1:{light.port}")
 
             self.restart(first, TODAY, traffic)
-            self.try_format_3(widget, last, refusal=400)
-            self.try_new_routes(widget, last, first)
-            lead(first)  # of released followers and a released edge
-            self.try_format_3(widget, first, refusal=409)
-            if self.release.format >= 4:
-                self.change(widget, OF_FORMAT_4)
-
-            self.restart(first, self.release, traffic)  # the way back is still open
+            lead(first)  # of released followers and released edges
+            self.restart(first, RELEASE, traffic)
             for node in (edge, first, second):
                 self.restart(node, TODAY, traffic)
-            lead(last)  # of today's followers and today's edge
-
+            restart_light_edge(TODAY)
+            lead(last)  # of today's followers and today's edges
             self.restart(last, TODAY, traffic)
-            eventually(
-                lambda: self.change(widget, OF_FORMAT_3, (200, 409)).status == 200,
-                SECONDS,
-                "a change that needs format 3",
-            )
-            self.wait_for_format(max(3, self.release.format))
-            traffic.go_on(STEPS)
-            if self.release.format >= 6:  # it reads all that today's program has written
-                for node in self.leader_last():
-                    self.restart(node, self.release, traffic)
-                traffic.go_on(STEPS)
+            lead(last)
+            self.wait_for_format(self.format)
 
-        self.note(f"rolling upgrade from {self.release.commit}", traffic)
+            restart_light_edge(RELEASE)
+            for node in self.leader_last():
+                self.restart(node, RELEASE, traffic)
+            lead(first)
+
+        self.note(f"rolling upgrade from {RELEASE.commit} in format {self.format}", traffic)
         self.hold_to(writers)
         self.assert_counted(counted, [spender])
         self.assertTrue(self.leases())
         self.assertGreaterEqual(self.spent(leased), lease_spender.accepted)
-        for customer in customers:
-            self.assert_billed(customer)
+        self.assert_billed(customer)
+        for server in reversed(fleet.nodes):
+            server.stop()
         for node in self.cluster.nodes:
-            node.stop()
-        for node in self.cluster.nodes:
-            node.run("audit", "verify", "--data", node.data, "--derived")
+            for node.program in (RELEASE, TODAY):
+                node.run("audit", "verify", "--data", node.data, "--derived")
 
     def test_a_node_of_either_program_joins_under_a_leader_of_the_other(self):
-        self.begin(self.release, voters=1)
-        if self.release.format >= 5:
-            self.move_to_its_format()
+        self.begin(RELEASE, voters=1)
+        self.move_to_its_format()
         writer = self.writers(1)[0]
 
         def write():
             for _ in range(STEPS):
                 writer.step()
 
-        for program in (TODAY, self.release):
+        for program in (TODAY, RELEASE):
             self.led_by(self.cluster.nodes[-1], write)
             self.cluster.program = program
             self.cluster.add()
@@ -291,5 +265,45 @@ class FromRelease:
         self.hold_to([writer])
 
 
-for release in RELEASES:
-    add_case(globals(), (FromRelease, Rolling), f"From_{release.commit}", release=release)
+class NodeOfFormat5(AgedNode):
+    def init(self, environment=None):
+        self.root_token = self.run("init", "--data", self.data, "--format", 5).strip()
+
+
+class ClusterOfFormat5(Cluster):
+    def make_node(self):
+        return NodeOfFormat5(RELEASE)
+
+
+class ForgottenMove(unittest.TestCase):
+    def test_a_follower_is_not_ready_until_its_released_leader_moves_the_ledger(self):
+        cluster = ClusterOfFormat5()
+        self.addCleanup(cluster.close)
+        leader, follower = cluster.wait_for_leader(), cluster.followers()[0]
+        follower.stop()
+        follower.program, since = TODAY, follower.log_size()
+        follower.spawn(follower.address)
+
+        def has_reason():
+            with contextlib.suppress(ConnectionError):
+                return b"old_format" in follower.client().get("/readyz?verbose").body
+
+        def raised():
+            events = leader.root().get("/v1/events?type=FormatRaised").json["items"]
+            return [(one["data"]["format"], one["actor"]["kind"]) for one in events][1:]
+
+        eventually(has_reason, SECONDS, "the reason")
+        self.assertIn("keyledger ledger upgrade --to 6", follower.log_tail(since))
+        check = "/v1/verify", {"token": cluster.token}
+        self.assertEqual(follower.client().post(*check).status, 503)
+        self.assertFalse(follower.is_ready())
+        self.assertEqual(raised(), [])
+
+        leader.run("ledger", "upgrade", "--to", 6)
+        cluster.wait_until_applied()
+        self.assertTrue(follower.client().post(*check).json["valid"])
+        self.assertEqual(raised(), [(6, "admin_key")])
+
+
+for number in RELEASED_FORMATS:
+    add_case(globals(), (FromRelease, Rolling), f"FromFormat{number}", format=number)

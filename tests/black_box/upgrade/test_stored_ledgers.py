@@ -1,19 +1,16 @@
 """Every ledger format opens from the recordings in tests/golden, without a released program.
 
-A short run opens each format once, as the release that added it wrote it. A long run also opens
-the recordings that some releases have of older formats.
+A short run opens the formats below 4 once, as the release that added them wrote them.
 """
 
-import lzma
-import subprocess
-
 from harness.budget import LONG
-from harness.program import tool
 from harness.receiver import ALLOW_LOOPBACK
 
 from upgrade import recording
 from upgrade.recorded_ledgers import add_ledger_case
-from upgrade.released import ALL_RELEASES, formats_added_by
+from upgrade.stored import GOLDEN, unpack
+
+ADDED_BY = {1: "c3b1834", 2: "c3b1834", 3: "ff156c8"}
 
 
 class Stored:
@@ -21,11 +18,7 @@ class Stored:
 
     @classmethod
     def prepare_recording(cls):
-        archive = recording.stored_recording(cls.release, cls.format)
-        command = [tool("tar", "tar"), "--extract", "--no-same-owner", "--directory", cls.kept]
-        subprocess.run(
-            [*command, "--file=-"], input=lzma.decompress(archive.read_bytes()), check=True
-        )
+        unpack(f"released-{cls.commit}-format-{cls.format}", cls.kept)
         # Loopback stays forbidden, because anybody may have the port of the recorded webhook now.
         cls.arguments = []
 
@@ -47,8 +40,7 @@ class Stored:
         return ledger
 
 
-for release in ALL_RELEASES:
-    for number in range(1, release.format + 1):
-        is_extra = LONG and recording.stored_recording(release, number).exists()
-        if number in formats_added_by(release) or is_extra:
-            add_ledger_case(globals(), Stored, release, number)
+for archive in sorted(GOLDEN.glob("released-*-format-*.tar.xz")):
+    _, commit, _, number = archive.name.removesuffix(".tar.xz").split("-")
+    if LONG or ADDED_BY.get(int(number), commit) == commit:
+        add_ledger_case(globals(), Stored, commit, int(number))
