@@ -6,11 +6,6 @@ namespace keyledger { inline namespace http {
 
 namespace {
 
-// Excel's "CSV (Macintosh)".
-bool has_returns_alone(std::string_view text) {
-    return text.find('\n') == text.npos && text.find('\r') < text.size() - 1;
-}
-
 bool is_json(std::string_view text) {
     const std::size_t first = text.find_first_not_of(" \t\r\n");
     return first != text.npos && (text[first] == '{' || text[first] == '[');
@@ -51,7 +46,11 @@ FirstReading read_first(InputFile& file, TextFile& text, ImportFormat& format) {
         return found;
     }
     if (is_sent_as_read) return found;
-    if (has_returns_alone(beginning)) text.end_lines_with_returns();
+    if (beginning.starts_with("//") && is_json(beginning.substr(beginning.find('\n') + 1))) {
+        found.problem = "1: is a comment, which JSON does not allow";
+        return found;
+    }
+    text.accept_returns();  // Excel's "CSV (Macintosh)"
     format.begin_first_reading();
     ImportCutter cutter([&](std::string& out) { return text.read(out, SIZE_MAX); }, format);
     found.has_no_rows = true;

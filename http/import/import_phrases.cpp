@@ -58,6 +58,7 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
      "corchete"},
     {"has an extra comma in line", "tiene una coma de más en la línea"},
     {R"(has quotation marks other than " in line)", R"(tiene comillas distintas de " en la línea)"},
+    {"is a comment, which JSON does not allow", "es un comentario, y JSON no los admite"},
     {"has a comment in line {}, which JSON does not allow",
      "tiene un comentario en la línea {}, y JSON no los admite"},
     {"has a string without a closing quotation mark in line",

@@ -137,6 +137,11 @@ std::string TextFile::peek() {
     return text;
 }
 
+void TextFile::accept_returns() {
+    const std::string text = peek();
+    ends_with_returns_ = !text.contains('\n') && text.find('\r') < text.size() - 1;
+}
+
 bool TextFile::check() {
     for (std::string piece; read(piece, SIZE_MAX);) piece.clear();
     if (!file_.problem().empty()) return false;

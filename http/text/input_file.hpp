@@ -74,8 +74,8 @@ public:
     // Reads to the end and rewinds. False if the file has a problem.
     bool check();
     void rewind();
-    // From now on, CR alone ends a line, as on old Macs, and becomes LF.
-    void end_lines_with_returns() { ends_with_returns_ = true; }
+    // Before anything is read: if CR alone ends the first lines, as on old Macs, it becomes LF.
+    void accept_returns();
 
 private:
     InputFile& file_;

@@ -237,6 +237,11 @@ TEST_CASE("the API's JSON in a file is refused before its first key if a later l
     CHECK(read_table(saved, json_object(), "latin1").text(1, "name") == "Jos\u00e9");
 }
 
+TEST_CASE("JSON below a comment is not taken for a table") {
+    CHECK(read_table("// exported\n{\"digest\":\"" + abc_digest + "\"}\n").first.problem ==
+          "1: is a comment, which JSON does not allow");
+}
+
 TEST_CASE("a key without scopes is told from one whose list is empty by its own word") {
     JsonValue none = json_object();
     add_member(none, "scopes", json_array({}));

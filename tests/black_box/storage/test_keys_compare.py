@@ -409,6 +409,8 @@ class KeysCompare(MovedClockCase):
         lines = self.export.read_text().splitlines()
         self.export.write_text("\r\n".join(lines[::-1] * 2), encoding="utf-16")
         self.assertEqual(self.compare(), listed)
+        self.export.write_text("\r".join(lines))
+        self.assertEqual(self.compare(), listed)
 
     def test_the_suspension_of_an_account_is_repeated_even_if_the_account_is_lost(self) -> None:
         account = self.account(100)

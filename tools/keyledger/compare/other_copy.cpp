@@ -86,6 +86,10 @@ std::optional<OtherEvent> other_event_in(std::string_view line) {
 Result<void, Failure> read_other_export(const std::string& name, const TakeOtherEvent& take) {
     InputFile file(name);
     TextFile text(file);
+    if (text.peek().starts_with('['))
+        return Failure{name +
+                       " is a JSON array: write one event in each line, as jq -c '.[]' does"};
+    text.accept_returns();
     std::string rest;
     std::uint64_t number = 0;
     bool has_events = false;
