@@ -91,7 +91,7 @@ class Settings(TerminalCase):
         self.assertEqual(settings["portal_url"], "https://localhost:8443")
         self.assertIn("127.0.0.0/8", self.settings_with()["trusted_networks"])
         for form in "table", "ocsf", "cloudevents":
-            shown = self.cli("events", "--type", "SettingsStated", "-o", form).stdout
+            shown = self.cli("events", "list", "--type", "SettingsStated", "-o", form).stdout
             self.assertIn("0.0.0.0/0", shown)
             self.assertNotIn("hunter2", shown)
         bound = self.admin(["events:read"], resource={"kind": "workspace", "id": "system"})

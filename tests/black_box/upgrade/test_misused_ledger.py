@@ -106,7 +106,7 @@ class MisusedLedger(unittest.TestCase):
         self.start()
         found = subprocess.run(
             ["jq", "-rnf", ROOT / "docs" / "find-misuse.jq"],
-            input=self.cli("events", "-o", "ndjson").stdout,
+            input=self.cli("events", "list", "-o", "ndjson").stdout,
             capture_output=True,
             text=True,
             check=True,
