@@ -70,7 +70,6 @@ add_library(http_documents STATIC
     api/sso/exchanged_tokens.cpp
     api/sso/sign_on_limit.cpp
     api/webhooks/webhook_body.cpp
-    api/workspaces/fitted_profile.cpp
     api/workspaces/token_from_body.cpp
     api/workspaces/workspace_body.cpp
     api/workspaces/workspace_document.cpp

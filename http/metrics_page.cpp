@@ -290,8 +290,7 @@ void add_retention(MetricsPage& page, const MetricsSources& sources) {
 }
 
 void add_format_and_index(MetricsPage& page, const Tables& tables) {
-    page.gauge("keyledger_ledger_format",
-               "Format of the ledger. Admin requests are recorded from format 5 on.",
+    page.gauge("keyledger_ledger_format", "Format of the ledger.",
                static_cast<double>(tables.formats()->agreed));
     const std::uint64_t events = tables.applied() + 1;
     page.gauge("keyledger_index_pending_events",

@@ -194,7 +194,6 @@ void record_request(const AdminDoor& door, const Routed& routed, Exchange& excha
                              exchange.thread);
     }
     if (trail.is_recorded_elsewhere || !is_admin_request(routed, exchange)) return;
-    if (!tables.formats()->records_requests()) return;
     const bool is_me = routed.kind == Routed::Kind::data && routed.data == DataRoute::me;
     if (is_me && !identify_admin_holder(door, exchange)) return;
 

@@ -6,7 +6,7 @@
 namespace keyledger { inline namespace http {
 
 // Call it once, when the status is final. It counts the use of the caller's key, and notes a
-// RequestAnswered if the ledger's format has them and the request is an admin request.
+// RequestAnswered if the request is an admin request.
 void record_request(const AdminDoor& door, const Routed& routed, Exchange& exchange);
 
 // Adds a successful response of a route with AccessRule::logged to the access log.

@@ -11,7 +11,6 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/base/unicode.hpp"
-#include "ledger/log/idempotency_row.hpp"
 #include "ledger/values/format_move.hpp"
 #include "replication/cluster/cluster.hpp"
 #include "replication/sequencer/read_batcher.hpp"
@@ -280,26 +279,10 @@ std::optional<Idempotency> AdminDoor::idempotency_of(const Exchange& exchange,
     if (!field || header_count(request, "Idempotency-Key") > 1) return {};
     const std::optional<std::string> key = parse_idempotency_key(*field);
     if (!key) return {};
-    Digest slot = idempotency_slot(exchange, caller, *key);
-    if (*key != *field) {
-        // Older programs took the quotes for a part of the key: what they answered is known again.
-        const Digest with_quotes = idempotency_slot(exchange, caller, *field);
-        if (history_.log().row(Family::idempotency, ledger::view_of(with_quotes)))
-            slot = with_quotes;
-    }
-    return Idempotency{.slot = slot, .request = hash_of_body(request, *key, slot)};
-}
-
-// A short body, with somebody's address perhaps, can be guessed from its hash alone. The key is
-// stored nowhere. Programs that can't read erasures know a repeat by the body's own hash.
-Digest AdminDoor::hash_of_body(const Request& request, std::string_view key,
-                               const Digest& slot) const {
-    if (read_by_all(*tables_.formats(), *tables_.nodes()) < retention_format)
-        return sha256(request.body);
-    const auto value = history_.log().row(Family::idempotency, ledger::view_of(slot));
-    const auto row = value ? decode_idempotency_row(*value) : std::nullopt;
-    if (row && row->request == sha256(request.body)) return row->request;
-    return sha256({key, "\n", request.body});
+    // A short body, with somebody's address perhaps, can be guessed from its hash alone. The key is
+    // stored nowhere.
+    return Idempotency{.slot = idempotency_slot(exchange, caller, *key),
+                       .request = sha256({*key, "\n", request.body})};
 }
 
 // The change is committed by now, whatever comes of the wait; what came of it is said.
@@ -309,15 +292,13 @@ asio::awaitable<void> AdminDoor::wait_until_everywhere(Exchange& exchange,
     auto everywhere = co_await exchange.cluster->known_everywhere(everywhere_deadline, workspace);
     constexpr std::size_t workspaces_read_inline_max = 50;
     std::optional<StaleHorizon> bounded;
-    if (tables_.formats()->agreed >= stale_for_format) {
-        const MissedNodes missed = missed_nodes(*exchange.cluster, *tables_.edges(), everywhere);
-        const std::string_view slug = concerns_all ? std::string_view() : workspace;
-        const auto look = [&] { bounded = stale_horizon(tables_, history_, slug, missed, now()); };
-        if (concerns_all && tables_.workspaces().size() > workspaces_read_inline_max)
-            co_await revocation_thread().once(look);
-        else
-            look();
-    }
+    const MissedNodes missed = missed_nodes(*exchange.cluster, *tables_.edges(), everywhere);
+    const std::string_view slug = concerns_all ? std::string_view() : workspace;
+    const auto look = [&] { bounded = stale_horizon(tables_, history_, slug, missed, now()); };
+    if (concerns_all && tables_.workspaces().size() > workspaces_read_inline_max)
+        co_await revocation_thread().once(look);
+    else
+        look();
     StaleHorizon horizon = bounded.value_or(StaleHorizon{});
     const Timestamp leases_end = now() + everywhere.left;
     for (const NodeId node : everywhere.not_reached) {

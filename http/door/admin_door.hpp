@@ -125,7 +125,6 @@ private:
                                                       Remarks remarks,
                                                       std::optional<std::uint64_t> revision) const;
     // By which a repeat is known, and another request with the same key.
-    Digest hash_of_body(const Request& request, std::string_view key, const Digest& slot) const;
 
     const Tables& tables_;
     const History& history_;

@@ -16,7 +16,6 @@ namespace asio = boost::asio;
 constexpr Duration edge_check_patience = std::chrono::seconds(5);
 // Leaves time for a repeat if a connection has died silently.
 constexpr Duration first_attempt_deadline = std::chrono::seconds(2);
-constexpr Duration older_leader_remembered = std::chrono::seconds(10);
 
 // A place in one of the edge's own rate windows, for a check that the leader is deciding.
 struct ReservedPlace {
@@ -102,46 +101,13 @@ asio::awaitable<Submitted> EdgeChecks::send(const CheckBatch& batch, bool& is_se
 }
 
 asio::awaitable<EdgeChecks::Asked> EdgeChecks::ask_leader(const CheckBatch& batch, bool& is_sent) {
-    const auto now = std::chrono::steady_clock::now();
-    if (now >= older_until_) {
-        const bool hurries = leader_knows_repeats_ && !batch.is_repeat;
-        auto posting = post(encode_limits(batch),
-                            hurries ? first_attempt_deadline : edge_check_patience, is_sent);
-        const HttpAnswer response = co_await std::move(posting);
-        auto answer = decode_limits<BatchAnswer>(response.body);
-        if (response.status == 200 && answer &&
-            answer->limits.verdicts.size() == batch.uses.size()) {
-            leader_knows_repeats_ = true;
-            co_return std::move(*answer);
-        }
-        if (response.status != 400) co_return note_failure(response, is_sent);
-        leader_knows_repeats_ = is_sent = false;
-        older_until_ = now + older_leader_remembered;
-    }
-    if (!may_go_unnumbered(batch)) co_return Unavailable::queue_full;
-    co_return co_await ask_older_leader(batch, is_sent);
-}
-
-// A lost answer becomes a verdict on each check, because no leader could recognize a repeat.
-asio::awaitable<EdgeChecks::Asked> EdgeChecks::ask_older_leader(const CheckBatch& batch,
-                                                                bool& is_sent) {
-    EdgeCheckRequest request;
-    for (const auto& use : batch.uses)
-        if (use) request.uses.push_back(*use);
-    auto posting = post(encode_limits(request), edge_check_patience, is_sent);
+    const Duration deadline = batch.is_repeat ? edge_check_patience : first_attempt_deadline;
+    auto posting = post(encode_limits(batch), deadline, is_sent);
     const HttpAnswer response = co_await std::move(posting);
-    auto answer = decode_limits<LimitsAnswer>(response.body);
-    if (response.status != 200 || !answer || answer->verdicts.size() != request.uses.size()) {
-        const Unavailable why = note_failure(response, is_sent);
-        if (why != Unavailable::outcome_unknown) co_return why;
-        answer.emplace().verdicts.assign(request.uses.size(), {VerdictKind::outcome_unknown});
-    }
-    const std::vector<EdgeVerdict> given = std::exchange(answer->verdicts, {});
-    auto next = given.begin();
-    for (const auto& use : batch.uses) answer->verdicts.push_back(use ? *next++ : EdgeVerdict{});
-    BatchAnswer unnumbered;
-    unnumbered.limits = std::move(*answer);
-    co_return unnumbered;
+    auto answer = decode_limits<BatchAnswer>(response.body);
+    if (response.status == 200 && answer && answer->limits.verdicts.size() == batch.uses.size())
+        co_return std::move(*answer);
+    co_return note_failure(response, is_sent);
 }
 
 // The call must not have `may_repeat`: the leader has to be told that a copy is a repeat.
@@ -162,7 +128,6 @@ asio::awaitable<HttpAnswer> EdgeChecks::post(std::string body, Duration deadline
 }
 
 Unavailable EdgeChecks::note_failure(const HttpAnswer& response, bool is_sent) {
-    older_until_ = {};  // the next leader may be newer
     if (!std::exchange(is_failing_, true) && !is_interrupted_)
         logger_.warn("limits_unavailable problem={}", log_value(upstream_problem(response)));
     if (!is_sent || says_nothing_was_done(response)) return Unavailable::not_leading;

@@ -6,7 +6,6 @@
 #include "http/edge/usage_reporter.hpp"
 #include "http/verify/use_committer.hpp"
 
-#include <chrono>
 #include <list>
 
 namespace keyledger { inline namespace http {
@@ -35,7 +34,6 @@ private:
     void interrupt() override;
 
     boost::asio::awaitable<Asked> ask_leader(const CheckBatch& batch, bool& is_sent);
-    boost::asio::awaitable<Asked> ask_older_leader(const CheckBatch& batch, bool& is_sent);
     boost::asio::awaitable<HttpAnswer> post(std::string body, Duration deadline, bool& is_sent);
     Unavailable note_failure(const HttpAnswer& response, bool is_sent);
 
@@ -47,8 +45,7 @@ private:
     const Clock& clock_;
     spdlog::logger& logger_;
     std::list<UpstreamCancel> calls_;
-    std::chrono::steady_clock::time_point older_until_{};  // the leader gets no numbered batches
-    bool leader_knows_repeats_ = false, is_failing_ = false, is_interrupted_ = false;
+    bool is_failing_ = false, is_interrupted_ = false;
     const CheckBudget check_budget_;
     CheckForwarder forwarder_;
 };

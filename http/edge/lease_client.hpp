@@ -50,7 +50,7 @@ struct LeaseHooks {
     std::function<bool()> keeps_feed_copy{};
     std::function<bool()> keeps_restrictions{};
     std::function<std::vector<NodeSetting>()> settings{};
-    // Takes the key for receipts that came with a lease, which is empty from an older leader.
+    // Takes the key for receipts that came with a lease.
     std::function<void(std::string_view)> receipt_key{};
 };
 

@@ -137,7 +137,7 @@ asio::awaitable<bool> RunRegistrar::tell(RunNote note, bool is_stop) {
         auto calling = upstream_.call(std::move(request), late_run_deadline, &cancel_);
         const HttpAnswer answer = co_await std::move(calling);
         const bool is_known = answer.status == 200 && answer.body == reports_recorded;
-        // An older voter doesn't understand the request.
+        // A request that the voter refuses as malformed would never succeed.
         if (is_known || answer.body == reports_abandoned || answer.status == 400) {
             answered_since_ = std::min(answered_since_, Steady::now());
             co_return is_known;

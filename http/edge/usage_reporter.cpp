@@ -233,7 +233,7 @@ void UsageReporter::note_failure(const HttpAnswer& answer, std::size_t bytes) {
         logger_.warn("reports_delayed what={} bytes={}", log_value(upstream_problem(answer)),
                      bytes);
     if (is_run_unknown) return;
-    // Not every firewall says 413. If no size helps, start over: an older leader refuses pieces.
+    // Not every firewall says 413. If no size helps, the cause was another, so start over.
     if (answer.status / 100 != 4 || answer.status == 401 || answer.status == 429) return;
     body_bytes_max_ = bytes / 2 < report_body_bytes_min ? usage_request_bytes_max : bytes / 2;
     narrowed_at_ = std::chrono::steady_clock::now();

@@ -20,7 +20,6 @@ namespace asio = boost::asio;
 
 constexpr std::size_t check_lanes = 256;
 constexpr std::size_t awaited_batches_max = 32;
-constexpr int undecided_verdicts_max = 8;
 // The gateway recipes give up after 800 ms.
 constexpr Duration fallback_after{500};
 constexpr Duration forwarder_tick{25};
@@ -30,16 +29,6 @@ constexpr Duration unsettled_saved_every = std::chrono::seconds(1);
 constexpr Duration settling_time_max = std::chrono::seconds(2);
 
 }  // namespace
-
-EdgeVerdict verdict_on_use(const Submitted& submitted) {
-    if (const auto* receipt = std::get_if<Receipt>(&submitted))
-        return {receipt->replayed ? VerdictKind::replayed : VerdictKind::decided, receipt->use};
-    if (const auto* why = std::get_if<Unavailable>(&submitted)) {
-        return {*why == Unavailable::outcome_unknown ? VerdictKind::outcome_unknown
-                                                     : VerdictKind::undecided};
-    }
-    return {VerdictKind::mismatched};  // a use has no other refusal
-}
 
 // What other threads hand in. A PendingCharge may outlive the forwarder, and so shares this.
 struct CheckForwarder::Inbox : std::enable_shared_from_this<Inbox> {
@@ -217,7 +206,7 @@ std::size_t CheckForwarder::launch_checks() {
     return batch_checks_max - std::min(queue_.size(), batch_checks_max);
 }
 
-// They travel apart from checks, which a leader of an older version can decide without them.
+// They travel apart from checks, since their sender may be an earlier run.
 void CheckForwarder::launch_withdrawals() {
     if (withdrawals_.empty() || is_withdrawing_ || flights_.size() == check_lanes) return;
     is_withdrawing_ = true;
@@ -258,8 +247,7 @@ asio::awaitable<void> CheckForwarder::fly(Flight& flight) {
             // Most next plans start within milliseconds, so the pauses after it are short.
             const int tries =
                 std::ranges::max_element(flight.waiters, {}, &Waiter::undecided)->undecided;
-            Duration pause = 2 * forwarder_tick;
-            if (receipt->checks.event) pause = std::min(pause, (tries - 1) * first_undecided_pause);
+            const auto pause = std::min(2 * forwarder_tick, (tries - 1) * first_undecided_pause);
             // Resting batches must leave lanes for the other checks.
             if (flights_.size() < check_lanes / 2) co_await sleep(pause);
             break;
@@ -271,7 +259,7 @@ asio::awaitable<void> CheckForwarder::fly(Flight& flight) {
             refuse(flight);
         replies_.send();
         if (is_stopped_) break;
-        // An older leader never settles a batch, and new checks must not run out of lanes.
+        // Batches that no leader settles must not take the last lanes from new checks.
         if (batch.is_repeat && !batch.uses.empty() && !flight.is_awaited() &&
             flights_.size() > check_lanes - awaited_batches_max) {
             logger_.warn("checks_not_settled count={}", batch.uses.size());
@@ -298,8 +286,8 @@ PendingCharge CheckForwarder::charge_of(const Flight& flight, std::size_t positi
     // An earlier copy may have claimed a charge, which the verdict doesn't tell.
     const bool may_claim =
         slot && (flight.batch.is_repeat || verdict.kind == VerdictKind::replayed);
-    if (!all.event || !(verdict.is_charged() || may_claim)) return {};
-    const Withdrawal check{flight.batch.tag, *all.event, static_cast<std::uint8_t>(position), slot};
+    if (!verdict.is_charged() && !may_claim) return {};
+    const Withdrawal check{flight.batch.tag, all.event, static_cast<std::uint8_t>(position), slot};
     const OwedRefund refund{flight.batch.sender, check};
     return PendingCharge([inbox = inbox_, refund] { inbox->add(refund); });
 }
@@ -310,13 +298,10 @@ bool CheckForwarder::settle(Flight& flight, Receipt& receipt) {
         EdgeVerdict& verdict = receipt.checks.verdicts[i];
         Waiter& waiter = flight.waiters[i];
         PendingCharge charge = charge_of(flight, i, receipt.checks);
-        const bool is_unknown = verdict.kind == VerdictKind::outcome_unknown;
-        if (is_unknown || verdict.kind == VerdictKind::undecided) {
-            // Only an older leader leaves an outcome unknown, and it would count a repeat again.
-            waiter.may_be_charged |= is_unknown || static_cast<bool>(charge);
-            // A newer one may be starting the customer's next plan, so only the deadline counts.
-            const bool is_stuck = ++waiter.undecided > undecided_verdicts_max;
-            if ((is_unknown && !waiter.slot) || (is_stuck && !receipt.checks.event)) refuse(waiter);
+        if (verdict.kind == VerdictKind::undecided) {
+            // The leader may be starting the customer's next plan, so only the deadline counts.
+            waiter.may_be_charged |= static_cast<bool>(charge);
+            ++waiter.undecided;
             continue;
         }
         answer(waiter, {std::move(verdict), receipt.seq, std::move(charge)});

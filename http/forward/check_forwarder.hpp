@@ -21,8 +21,6 @@
 
 namespace keyledger { inline namespace http {
 
-EdgeVerdict verdict_on_use(const Submitted& submitted);
-
 // Returns a Receipt with `checks`, or else why not: not_leading and outcome_unknown lead to another
 // attempt, and the other reasons refuse the callers. Lives on the forwarder's thread.
 class LeaderRoute {

@@ -54,7 +54,6 @@ asio::awaitable<PassedAnswer> FollowerRequests::answer_here(std::string question
     std::optional<PassedQuestion> asked = decode_question(std::move(question));
     // What a newer program asks is not done here.
     if (!asked) co_return Unavailable::queue_full;
-    if (auto* use = std::get_if<UseKey>(&*asked)) co_return co_await answer_use(std::move(*use));
     if (auto* batch = std::get_if<PassedBatch>(&*asked)) co_return co_await answer_batch(*batch);
     if (std::holds_alternative<ReceiptKeyWanted>(*asked)) co_return answer_with_receipt_key();
     const auto& passed = std::get<std::unique_ptr<const PassedRequest>>(*asked);
@@ -75,23 +74,6 @@ PassedAnswer FollowerRequests::answer_with_receipt_key() {
     response.status = 200;
     response.body = receipt_key_();
     return response;
-}
-
-asio::awaitable<PassedAnswer> FollowerRequests::answer_use(UseKey use) {
-    Submission submission;
-    submission.idempotency = use.idempotency;
-    submission.command = std::move(use);
-    const Submitted submitted = co_await sequencer_.submit(std::move(submission));
-    if (const auto* receipt = std::get_if<Receipt>(&submitted))
-        co_return PassedVerdict{receipt->seq, receipt->use, receipt->replayed};
-    // No other refusal is known of a use.
-    if (std::holds_alternative<Rejection>(submitted)) {
-        PassedVerdict refused;
-        refused.mismatched = true;
-        co_return refused;
-    }
-    const auto* why = std::get_if<Unavailable>(&submitted);
-    co_return why ? *why : Unavailable::queue_full;
 }
 
 asio::awaitable<PassedAnswer> FollowerRequests::answer_batch(const PassedBatch& passed) {

@@ -55,7 +55,6 @@ private:
     void one_is_answered();
     boost::asio::awaitable<PassedAnswer> answer_here(std::string question);
     boost::asio::awaitable<PassedAnswer> answer_request(const Request& request);
-    boost::asio::awaitable<PassedAnswer> answer_use(UseKey use);
     boost::asio::awaitable<PassedAnswer> answer_batch(const PassedBatch& passed);
     PassedAnswer answer_with_receipt_key();
 

@@ -95,29 +95,4 @@ asio::awaitable<std::optional<Unavailable>> answer_by_leader(Exchange& exchange,
     co_return std::nullopt;
 }
 
-asio::awaitable<Submitted> submit_use(Sequencer& sequencer, Cluster* cluster, UseKey use) {
-    if (cluster && !cluster->leads()) {
-        std::string question = encode_question(use);
-        const Repeat repeat = use.idempotency ? Repeat::safely : Repeat::never;
-        const PassedAnswer answer =
-            co_await ask(*cluster, std::move(question), leader_deadline, repeat);
-        if (const auto* verdict = std::get_if<PassedVerdict>(&answer)) {
-            if (verdict->mismatched) co_return Rejection{Refusal::idempotency_mismatch};
-            Receipt receipt;
-            receipt.seq = verdict->seq;
-            receipt.replayed = verdict->replayed;
-            receipt.use = verdict->use;
-            co_return receipt;
-        }
-        const auto* why = std::get_if<Unavailable>(&answer);
-        if (!why) co_return Unavailable::outcome_unknown;
-        // Nothing was done, and by now it may be this node that leads.
-        if (*why != Unavailable::not_leading || !cluster->leads()) co_return *why;
-    }
-    Submission submission;
-    submission.idempotency = use.idempotency;
-    submission.command = std::move(use);
-    co_return co_await sequencer.submit(std::move(submission));
-}
-
 }}  // namespace keyledger::http

@@ -4,8 +4,7 @@
 #include "http/responses/exchange.hpp"
 #include "http/wire/leader_deadline.hpp"
 #include "ledger/base/time.hpp"
-#include "ledger/rules/command.hpp"
-#include "replication/sequencer/sequencer.hpp"
+#include "replication/commit/unavailable.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -19,9 +18,5 @@ namespace keyledger { inline namespace http {
 // a cluster.
 boost::asio::awaitable<std::optional<Unavailable>> answer_by_leader(Exchange& exchange,
                                                                     Duration deadline);
-
-// Decides one unnumbered check: in `sequencer`, or where another node leads, there. This is for
-// leaders that know no CheckBatch, and for a node without a cluster.
-boost::asio::awaitable<Submitted> submit_use(Sequencer& sequencer, Cluster* cluster, UseKey use);
 
 }}  // namespace keyledger::http

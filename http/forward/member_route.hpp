@@ -4,8 +4,6 @@
 #include "http/forward/check_forwarder.hpp"
 #include "replication/cluster/cluster.hpp"
 
-#include <chrono>
-
 namespace keyledger { inline namespace http {
 
 class MemberRoute final : public LeaderRoute {
@@ -19,13 +17,9 @@ public:
 
 private:
     boost::asio::awaitable<Submitted> ask_leader(const CheckBatch& batch);
-    boost::asio::awaitable<Submitted> ask_older_leader(const CheckBatch& batch);
 
     Sequencer& sequencer_;
     Cluster& cluster_;
-    // The leader of this term has refused a batch, and gets single checks until that time.
-    std::uint64_t older_term_ = 0;
-    std::chrono::steady_clock::time_point older_until_{};
 };
 
 }}  // namespace keyledger::http

@@ -10,7 +10,7 @@ $Cxx.namespace("keyledger::passed");
 struct Question {
   union {
     request @0 :Request;  # of a client, as a whole
-    use @1 :Use;          # of a key: one that must be committed before it is answered
+    unused @1 :Data;      # keeps the numbers of the others
     batch @2 :Data;       # a CheckBatch: replication/edges/allowance_messages.hpp
     receiptKey @3 :Void;  # http/verify/receipt_keys.hpp; the body of a `response` has it
   }
@@ -33,28 +33,11 @@ struct Header {
   value @1 :Data;
 }
 
-# What is null is not asked for.
-struct Use {
-  digest @0 :Data;
-  workspace @1 :Data;
-  environment @2 :Data;
-  scopes @3 :List(Data);
-  resourceKind @4 :Data;
-  resourceId @5 :Data;
-  address @6 :Data;
-  recordAddress @7 :Bool;
-  cost @8 :UInt64;
-  # By which a repeat is known: Idempotency in ledger/rules/event.hpp. Null if it can't be.
-  repeatSlot @9 :Data;
-  repeatRequest @10 :Data;
-  origin @11 :Data;  # of the web page
-}
-
 struct Answer {
   union {
     unavailable @0 :Unavailable;
     response @1 :Response;
-    verdict @2 :Verdict;
+    unused @2 :Data;  # keeps the numbers of the others
     batch @3 :Data;  # a BatchAnswer
   }
 }
@@ -70,15 +53,4 @@ struct Response {
   status @0 :UInt16;
   headers @1 :Data;  # "Name: value\r\n"..., Content-Type too
   body @2 :Data;
-}
-
-# Of a use.
-struct Verdict {
-  seq @0 :UInt64;  # the newest event that the answer must reflect
-  outcome @1 :UInt8;
-  quotaRemaining @2 :Int64;
-  replayed @3 :Bool;    # it was paid for before
-  mismatched @4 :Bool;  # another check has its Idempotency-Key; all but this is unset
-  accountRemaining @5 :Int64;
-  exceeded @6 :UInt8;  # Limit, ledger/values/limits.hpp; older versions leave it at 0
 }

@@ -135,51 +135,6 @@ void write(const Request& request, std::string_view request_id, passed::Request:
     out.setClientCertificate(request.peer.client_certificate);
 }
 
-void write(const UseKey& use, passed::Use::Builder out) {
-    out.setDigest({use.digest.data(), use.digest.size()});
-    if (use.workspace) out.setWorkspace(data_of(*use.workspace));
-    if (use.environment) out.setEnvironment(data_of(*use.environment));
-    auto scopes = out.initScopes(static_cast<capnp::uint>(use.scopes.size()));
-    for (capnp::uint i = 0; i < scopes.size(); ++i) scopes.set(i, data_of(use.scopes[i]));
-    if (use.resource) {
-        out.setResourceKind(data_of(use.resource->kind));
-        out.setResourceId(data_of(use.resource->id));
-    }
-    if (use.address) out.setAddress(data_of(*use.address));
-    out.setRecordAddress(use.record_address);
-    out.setCost(use.cost);
-    if (!use.origin.empty()) out.setOrigin(data_of(use.origin));
-    if (use.idempotency) {
-        const Digest &slot = use.idempotency->slot, &request = use.idempotency->request;
-        out.setRepeatSlot({slot.data(), slot.size()});
-        out.setRepeatRequest({request.data(), request.size()});
-    }
-}
-
-std::optional<UseKey> use_of(passed::Use::Reader in) {
-    UseKey use;
-    if (in.getDigest().size() != use.digest.size()) return {};
-    std::ranges::copy(in.getDigest(), use.digest.begin());
-    if (in.hasWorkspace()) use.workspace = text_in(in.getWorkspace());
-    if (in.hasEnvironment()) use.environment = text_in(in.getEnvironment());
-    for (const capnp::Data::Reader scope : in.getScopes()) use.scopes.emplace_back(text_in(scope));
-    if (in.hasResourceKind()) {
-        use.resource = Resource{std::string(text_in(in.getResourceKind())),
-                                std::string(text_in(in.getResourceId()))};
-    }
-    if (!read_address(in.hasAddress(), in.getAddress(), use.address)) return {};
-    use.record_address = in.getRecordAddress();
-    use.cost = in.getCost();
-    use.origin = text_in(in.getOrigin());
-    if (in.hasRepeatSlot()) {
-        const auto slot = digest_from_bytes(text_in(in.getRepeatSlot()));
-        const auto request = digest_from_bytes(text_in(in.getRepeatRequest()));
-        if (!slot || !request) return {};
-        use.idempotency = Idempotency{.slot = *slot, .request = *request};
-    }
-    return use;
-}
-
 passed::Unavailable word_of(Unavailable why) {
     switch (why) {
         case Unavailable::queue_full:
@@ -242,32 +197,17 @@ std::optional<PassedAnswer> response_of(passed::Response::Reader in) {
     return response;
 }
 
-std::optional<PassedAnswer> verdict_of(passed::Verdict::Reader in) {
-    if (in.getOutcome() >= outcomes_count) return {};
-    if (in.getExceeded() > static_cast<std::uint8_t>(Limit::named)) return {};
-    PassedVerdict verdict;
-    verdict.seq = in.getSeq();
-    verdict.use.outcome = static_cast<Outcome>(in.getOutcome());
-    verdict.use.add_remaining(Limit::quota, in.getQuotaRemaining());
-    verdict.use.add_remaining(Limit::account_quota, in.getAccountRemaining());
-    verdict.use.exceeded = static_cast<Limit>(in.getExceeded());
-    verdict.replayed = in.getReplayed();
-    verdict.mismatched = in.getMismatched();
-    return verdict;
-}
-
 std::optional<PassedAnswer> answer_of(passed::Answer::Reader in) {
     switch (in.which()) {
         case passed::Answer::UNAVAILABLE:
             return unavailable_of(in.getUnavailable());
         case passed::Answer::RESPONSE:
             return response_of(in.getResponse());
-        case passed::Answer::VERDICT:
-            return verdict_of(in.getVerdict());
         case passed::Answer::BATCH:
             return PassedBatch{std::string(text_in(in.getBatch()))};
+        default:
+            return {};
     }
-    return {};
 }
 
 }  // namespace
@@ -290,12 +230,6 @@ std::string encode_question(const Request& request, std::string_view request_id,
     return bytes_of(message);
 }
 
-std::string encode_question(const UseKey& use) {
-    capnp::MallocMessageBuilder message;
-    write(use, message.initRoot<passed::Question>().initUse());
-    return bytes_of(message);
-}
-
 std::string encode_question(const PassedBatch& batch) {
     capnp::MallocMessageBuilder message;
     message.initRoot<passed::Question>().setBatch(data_of(batch.bytes));
@@ -313,7 +247,7 @@ std::optional<PassedQuestion> decode_question(std::string bytes) {
         bytes, [](passed::Question::Reader question) -> std::optional<PassedQuestion> {
             if (question.isBatch()) return PassedBatch{std::string(text_in(question.getBatch()))};
             if (question.isReceiptKey()) return ReceiptKeyWanted{};
-            return question.isUse() ? use_of(question.getUse()) : std::nullopt;
+            return {};
         });
     if (checks) return checks;
     auto request = std::make_unique<const PassedRequest>(std::move(bytes));
@@ -327,16 +261,6 @@ std::string encode_answer(const PassedAnswer& answer) {
     if (const auto* why = std::get_if<Unavailable>(&answer)) out.setUnavailable(word_of(*why));
     if (const auto* response = std::get_if<Response>(&answer)) write(*response, out.initResponse());
     if (const auto* batch = std::get_if<PassedBatch>(&answer)) out.setBatch(data_of(batch->bytes));
-    if (const auto* verdict = std::get_if<PassedVerdict>(&answer)) {
-        auto said = out.initVerdict();
-        said.setSeq(verdict->seq);
-        said.setOutcome(static_cast<std::uint8_t>(verdict->use.outcome));
-        said.setQuotaRemaining(verdict->use.remaining(Limit::quota));
-        said.setAccountRemaining(verdict->use.remaining(Limit::account_quota));
-        said.setExceeded(static_cast<std::uint8_t>(verdict->use.exceeded));
-        said.setReplayed(verdict->replayed);
-        said.setMismatched(verdict->mismatched);
-    }
     return bytes_of(message);
 }
 

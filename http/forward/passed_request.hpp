@@ -3,8 +3,6 @@
 // of passed.capnp. Pure; any thread.
 
 #include "http/wire/message.hpp"
-#include "ledger/decide/decide.hpp"
-#include "ledger/rules/command.hpp"
 #include "replication/commit/unavailable.hpp"
 
 #include <cstdint>
@@ -42,27 +40,18 @@ struct PassedBatch {
 struct ReceiptKeyWanted {};
 
 using PassedQuestion =
-    std::variant<std::unique_ptr<const PassedRequest>, UseKey, PassedBatch, ReceiptKeyWanted>;
+    std::variant<std::unique_ptr<const PassedRequest>, PassedBatch, ReceiptKeyWanted>;
 
 // `request_id` takes the place of the client's own X-Request-Id; `node` is the one that passes on.
 std::string encode_question(const Request& request, std::string_view request_id,
                             std::uint64_t node);
-std::string encode_question(const UseKey& use);
 std::string encode_question(const PassedBatch& batch);
 std::string encode_question(ReceiptKeyWanted wanted);
 // Nothing if the bytes are no question that this program knows. A request in it is well-formed.
 std::optional<PassedQuestion> decode_question(std::string bytes);
 
-// What the sequencer said of a use. `key` and `secret_version` are left out.
-struct PassedVerdict {
-    std::uint64_t seq = 0;  // the newest event that the answer must reflect
-    UseVerdict use;
-    bool replayed = false;    // it was paid for before
-    bool mismatched = false;  // another check has its Idempotency-Key: nothing was decided
-};
-
 // A response without a stream, whose content type stands among its headers.
-using PassedAnswer = std::variant<Unavailable, Response, PassedVerdict, PassedBatch>;
+using PassedAnswer = std::variant<Unavailable, Response, PassedBatch>;
 
 std::string encode_answer(const PassedAnswer& answer);
 std::optional<PassedAnswer> decode_answer(const std::string& bytes);

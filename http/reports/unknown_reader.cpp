@@ -158,8 +158,12 @@ private:
                 if (!period.seq) {
                     period.seq = seq;
                     period.until = time_at(event, "time").value_or(period.until);
-                    was_always_recorded = type == "FormatRaised" && seq == after_start &&
-                                          cell_text(member_at(event, "actor.kind")) == "system";
+                    // Some releases left the move to the first start.
+                    const bool is_of_first_start =
+                        seq == after_start && text_at(event, "requestId").empty() &&
+                        cell_text(member_at(event, "actor.kind")) == "system";
+                    was_always_recorded =
+                        type == "FormatRaised" && (starts == 1 || is_of_first_start);
                 }
                 if (seq < requests_from()) continue;
                 if (seq <= source_.seq) unknown_.requests_since = time_at(event, "time");

@@ -71,10 +71,6 @@ inline RateMeter CheckRates::meter_of(const AppliedLimit& limit) const {
     return {{entry.id, counter}, entry.rate_cell(counter), *limit.rate, limit.weight()};
 }
 
-inline RateShares* CheckRates::shares_of(const AppliedLimit& limit) const {
-    return limit.is_burst && !check_.draws_bursts ? nullptr : shares_;
-}
-
 void CheckRates::read() {
     for (CheckedLimit& limit : check_.limits)
         if (limit.rate) read(limit);
@@ -82,9 +78,8 @@ void CheckRates::read() {
 
 void CheckRates::read(CheckedLimit& limit) {
     const RateMeter meter = meter_of(limit);
-    RateShares* shares = shares_of(limit);
-    limit.place.left = shares ? shares->remaining(meter, check_.now)
-                              : meter.cell.remaining(meter.limit, check_.now);
+    limit.place.left = shares_ ? shares_->remaining(meter, check_.now)
+                               : meter.cell.remaining(meter.limit, check_.now);
 }
 
 bool CheckRates::take() {
@@ -95,8 +90,8 @@ bool CheckRates::take() {
             continue;
         }
         const RateMeter meter = meter_of(limit);
-        if (RateShares* shares = shares_of(limit))
-            limit.place = shares->take(meter, check_.now, check_.freshness != Freshness::current);
+        if (shares_)
+            limit.place = shares_->take(meter, check_.now, check_.freshness != Freshness::current);
         else if (const auto left = meter.cell.take(meter.limit, check_.now, meter.weight))
             limit.place = {RatePlace::Kind::own, *left};
         if (limit.place.is_taken()) continue;
@@ -125,8 +120,8 @@ void CheckRates::give_back() {
     for (CheckedLimit& limit : check_.limits) {
         if (!limit.place.is_taken()) continue;
         const RateMeter meter = meter_of(limit);
-        if (RateShares* shares = shares_of(limit))
-            shares->give_back(meter, limit.place, check_.now);
+        if (shares_)
+            shares_->give_back(meter, limit.place, check_.now);
         else
             meter.cell.give_back(meter.limit, check_.now, meter.weight);
         limit.place = {};

@@ -28,7 +28,6 @@ public:
 private:
     RateMeter meter_of(const AppliedLimit& limit) const;
     // Null if this node counts alone.
-    RateShares* shares_of(const AppliedLimit& limit) const;
     void read(CheckedLimit& limit);
     void refuse(const CheckedLimit& full);
 

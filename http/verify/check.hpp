@@ -128,7 +128,6 @@ struct Check {
     bool has_quota = false, has_named_limit = false;
     bool has_bad_meters = false;  // unknown or too many, so nothing was decided
     bool doubts_meters = false;   // it needs a commit, but its node may have missed a change
-    bool draws_bursts = false;    // a light edge's leader hands out places for a burst limit
     bool lacks_places = false;    // denied only because a light edge couldn't draw more
     bool lacks_balances = false;  // a light edge has not asked what is left of the quotas
 

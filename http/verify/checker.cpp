@@ -9,7 +9,6 @@
 #include "ledger/policy/token_bounds.hpp"
 #include "ledger/rules/admin_grants.hpp"
 #include "ledger/rules/key_scopes.hpp"
-#include "ledger/rules/node_formats.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/limits.hpp"
 #include "ledger/values/secret.hpp"
@@ -62,7 +61,7 @@ std::string_view joined(std::span<const std::string_view> scopes, std::string& b
     std::uint64_t terms = check.state->seq;
     if (const CheckedAccount* account = check.account)
         terms = std::max({terms, account->state.seq, account->state.plan.seq});
-    if (check.derived && check.derived->is_marked) [[unlikely]]
+    if (check.derived) [[unlikely]]
         terms |= derived_terms;
     const std::uint64_t cost = spent ? check.terms.cost_of(check.cost) : 0;
     const bool has_meters = check.has_named_limit || !check.meters.empty();
@@ -153,8 +152,6 @@ bool needs_verify_scope(const Check& check) {
         limit_checked_scopes(check);
     std::construct_at(&check.terms, *check.state, *check.workspace, account);  // saves a copy
     check.list_limits();
-    if (check.limits.size() > 1 && check.limits[1].is_burst) [[unlikely]]
-        check.draws_bursts = tables.known_format() >= burst_draws_format;
 }
 
 [[gnu::noinline]] void find_derived(const Tables& tables, std::string_view token, Check& check) {
@@ -338,14 +335,7 @@ void Checker::deduct_paid_units(Check& check) const {
     const EarlierPayment& paid = *check.asked.paid;
     if (!check.key || check.key->id != paid.key) return;
     check.cost -= std::min(check.cost, paid.units);
-    check.skips_rate = check.cost == 0 || leader_knows_further_checks();
-}
-
-// An older leader refuses a batch or a report with units that took no rate limit. A light edge
-// doesn't know the versions of the voters, but only the ledger's format.
-bool Checker::leader_knows_further_checks() const {
-    return tables_.known_format() >= further_checks_format ||
-           (history_ && read_by_all(*tables_.formats(), *tables_.nodes()) >= further_checks_format);
+    check.skips_rate = true;
 }
 
 // False if the leader must decide.
@@ -426,13 +416,12 @@ UseKey Checker::command_for(const Check& check) const {
     command.address = question.address;
     command.origin = question.origin;
     command.record_address = uses_.detail() == UsageDetail::each;
-    command.derived = check.derived && check.derived->is_marked;
+    command.derived = check.derived != nullptr;
     command.cost = check.cost;
     command.meters.assign(check.meters.begin(), check.meters.end());
     command.paid_meters = check.fully_paid_meters();
-    command.is_further = check.skips_rate && leader_knows_further_checks();
-    static_assert(meters_format == further_checks_format);
-    if (check.doubts_meters && !command.scopes.empty() && leader_knows_further_checks())
+    command.is_further = check.skips_rate;
+    if (check.doubts_meters && !command.scopes.empty())
         command.assumed_meters = meters_of_scopes(check.workspace->meters, command.scopes);
     return command;
 }

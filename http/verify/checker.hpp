@@ -88,7 +88,6 @@ private:
     bool tolerates_stale(const Check& check) const;
     void read_limits(Check& check) const;
     void deduct_paid_units(Check& check) const;
-    bool leader_knows_further_checks() const;
     bool pay_here(Check& check, std::size_t thread) const;
     void count_outcome(Outcome outcome, std::size_t thread) const;
 

@@ -274,8 +274,7 @@ void DataPlane::add_receipt(const Check& check, const std::optional<KeyedCheck>&
     if (!keyed) receipt.nonce = next_receipt_nonce();
     for (const MeterAmount& amount : check.meters)
         if (amount.units > 0) receipt.meters.push_back(amount);
-    // An older leader couldn't read that.
-    receipt.is_further = check.skips_rate && checker_.tables().known_format() >= meters_format;
+    receipt.is_further = check.skips_rate;
     std::string& body = exchange.response.body;
     body.pop_back();
     append_all(body, R"(,"receipt":")", key->seal(std::move(receipt), progress.caller.id), R"("})");

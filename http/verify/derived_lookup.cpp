@@ -29,7 +29,6 @@ bool look_up_derived(const Tables& tables, std::string_view token, Check& check)
     }
     check.workspace = &key->workspace.state.load()->document;
     checked.conflict = narrow_key(checked.key, *check.workspace, *checked.claims);
-    checked.is_marked = tables.known_format() >= derived_uses_format;
     check.key = key;
     check.state = &checked.key;
     check.digest = check.secret->digest;

@@ -10,8 +10,7 @@ namespace keyledger { inline namespace http {
 
 struct CheckedToken {
     const DerivedClaims* claims = nullptr;
-    bool is_marked = false;  // in rows of checks, which nodes of older formats couldn't read
-    KeyState key{};          // narrowed by the claims
+    KeyState key{};                     // narrowed by the claims
     Outcome conflict = Outcome::valid;  // see narrow_key()
 };
 

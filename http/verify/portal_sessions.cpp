@@ -3,7 +3,6 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/keyed_hash.hpp"
 #include "ledger/base/unicode.hpp"
-#include "ledger/rules/node_formats.hpp"
 
 #include <charconv>
 #include <chrono>
@@ -41,8 +40,8 @@ std::vector<std::string> session_marks(const SignerKey& key, const PortalSession
     return marks;
 }
 
-// Older nodes refuse a token with a new member, but accept a further mark that matches no erasure.
-// So the moment of the opening travels as one: the label of the others, this, and the seq.
+// The moment of the opening travels as a further mark, which matches no erasure: the label of the
+// others, this, and the seq.
 constexpr std::string_view opening_infix = ".at";
 
 std::string opening_mark(std::string_view other, std::uint64_t seq) {
@@ -65,13 +64,6 @@ bool has_ended_by_closing(const Checker& checker, const Authority& session) {
         workspace ? tables.find_customer(*workspace, session.bound_owner->owner) : nullptr;
     return customer &&
            was_closed_since(checker.stored_keys(), customer->state(), opening_of(session));
-}
-
-// Up to which event the erasures are surely older than the session, going by its end alone.
-std::uint64_t erasures_before(const RetentionState& state, const PortalSession& session) {
-    for (const RecentErasure& erasure : state.recent_erasures)
-        if (erasure.time >= session.ends - portal_session_lasts_max) return erasure.seq;
-    return state.erased_until;
 }
 
 // A jump of the clock that is held back may be real, so the key that opened the portal must also be
@@ -100,17 +92,12 @@ std::string PortalSessions::erasure_marks(const std::vector<std::string>& names)
 std::optional<std::string> PortalSessions::token_for(PortalSession session) const {
     const auto keys = keys_.load();
     if (!keys->signing) return {};
-    // Edges can't compute the marks, so the token carries them. Older nodes refuse a token with
-    // marks, and with the number, which is only essential soon after an erasure.
+    // Edges can't compute the marks, so the token carries them.
     const Tables& tables = checker_.tables();
-    const auto state = tables.retention();
-    if (read_by_all(*tables.formats(), *tables.nodes()) >= erased_values_format) {
-        std::vector<std::string>& marks = session.bounds.marks;
-        marks = session_marks(keys->signing->current, session);
-        marks.push_back(opening_mark(marks.front(), tables.applied() + 1));
-    }
-    if (!session.bounds.marks.empty() || erasures_before(*state, session) < state->erased_until)
-        session.bounds.erasures_cleared = state->erased_until;
+    session.bounds.erasures_cleared = tables.retention()->erased_until;
+    std::vector<std::string>& marks = session.bounds.marks;
+    marks = session_marks(keys->signing->current, session);
+    marks.push_back(opening_mark(marks.front(), tables.applied() + 1));
     SignedNote note{.text = std::string(first_line) + to_json(session) + "\n", .signatures = {}};
     note.signatures.push_back(keys->signing->current.sign(note.text));
     return to_base64url(to_text(note));
@@ -130,20 +117,13 @@ std::optional<PortalSession> PortalSessions::read(std::string_view token) const 
 
 std::optional<PortalSessions::Found> PortalSessions::find(std::string_view token,
                                                           std::string_view workspace) const {
-    const auto keys = keys_.load();
     auto session = read(token);
-    if (!session || session->workspace != workspace) return {};
+    if (!session || session->workspace != workspace || session->bounds.marks.empty()) return {};
     OwnerBounds& bounds = session->bounds;
     // An erasure that is still being applied has no marks yet.
     const std::uint64_t shown_until = checker_.tables().applied() + 1;
     const auto state = checker_.tables().retention();
-    if (!bounds.marks.empty()) {
-        bounds.opened_seq = opening_in(bounds.marks.back());
-    } else {
-        if (bounds.erasures_cleared == 0)
-            bounds.erasures_cleared = erasures_before(*state, *session);
-        if (keys->signing) bounds.marks = session_marks(keys->signing->current, *session);
-    }
+    bounds.opened_seq = opening_in(bounds.marks.back());
     const WasErased erased =
         was_erased(state->recent_erasures, bounds.marks, bounds.erasures_cleared, shown_until);
     if (erased == WasErased::unknown) return {};

@@ -27,7 +27,7 @@ class ReceiptKeys {
 public:
     // A node with a ledger calls this before its first check. The keys outlive this object.
     void derive_from(const LogKeys& keys) { log_keys_ = &keys; }
-    // Ignores a text that is not a key, such as an older leader's empty one.
+    // Ignores a text that is not a key.
     void take(std::string_view text);
 
     // Null if this node has no key that the leader would accept. The key lasts until this thread's

@@ -74,12 +74,10 @@ std::string_view session_token(const Request& request) {
     const bool is_consoles = header(request, "X-Keyledger-Console") == "1" &&
                              header(request, "Sec-Fetch-Site") == "same-origin";
     if (!is_consoles) return {};
-    // An older version gave every session the cookie of the root.
-    for (const std::string_view base : {console_base(request), std::string_view("/")}) {
-        for (const bool is_plain : {false, true}) {
-            const std::string_view token = cookie(request, cookie_name(request, base, is_plain));
-            if (!token.empty()) return token;
-        }
+    const std::string_view base = console_base(request);
+    for (const bool is_plain : {false, true}) {
+        const std::string_view token = cookie(request, cookie_name(request, base, is_plain));
+        if (!token.empty()) return token;
     }
     return {};
 }

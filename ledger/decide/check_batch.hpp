@@ -6,7 +6,6 @@
 #include "ledger/decide/decide.hpp"
 #include "ledger/rules/command.hpp"
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -46,16 +45,8 @@ struct CheckBatch {
     std::vector<Withdrawal> withdrawals{};
 };
 
-// Whether the checks may go to a leader of an older version, which knows a repeat only by its
-// Idempotency-Key, and no withdrawals.
-inline bool may_go_unnumbered(const CheckBatch& batch) {
-    const auto has_own_key = [](const auto& use) { return use && use->idempotency; };
-    return !batch.uses.empty() &&
-           (!batch.is_repeat || std::ranges::all_of(batch.uses, has_own_key));
-}
-
 // Sent by number: append only.
-enum class VerdictKind : std::uint8_t { undecided, outcome_unknown, mismatched, decided, replayed };
+enum class VerdictKind : std::uint8_t { undecided = 0, mismatched = 2, decided = 3, replayed = 4 };
 
 struct EdgeVerdict {
     VerdictKind kind = VerdictKind::undecided;
@@ -67,8 +58,7 @@ struct EdgeVerdict {
 };
 
 struct BatchVerdicts {
-    // The seq of the batch's event, or 0. Nothing if an older leader has decided the checks.
-    std::optional<std::uint64_t> event{};
+    std::uint64_t event = 0;              // the seq of the batch's event, or 0
     std::vector<EdgeVerdict> verdicts{};  // one for each use
 };
 

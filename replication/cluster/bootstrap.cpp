@@ -1,11 +1,9 @@
 #include "replication/cluster/bootstrap.hpp"
 
 #include "ledger/base/version.hpp"
-#include "ledger/rules/node_formats.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/raft/node_identity.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -63,16 +61,6 @@ Result<void, LogFault> as_log_result(const Result<void, NotWritten>& written, co
     return LogFault{reason_of(written.error(), refused)};
 }
 
-// An older program can open the ledger as long as none of these workspaces needs a newer format.
-std::string version_for(const std::vector<WorkspaceDocument>& workspaces, FirstFormat format) {
-    const bool needs_newer = std::ranges::any_of(workspaces, [](const WorkspaceDocument& document) {
-        return format_of(WorkspaceCreated{document}) > ledger_format_oldest;
-    });
-    return needs_newer || format.has_audit_trail()
-               ? version_with_format(program_version(), ledger_format_newest)
-               : program_version();
-}
-
 }  // namespace
 
 std::string reason_of(const NotWritten& why, const char* refused) {
@@ -82,22 +70,20 @@ std::string reason_of(const NotWritten& why, const char* refused) {
 
 Bootstrapped begin_ledger(EventLog& log, const Clock& clock, Random& random,
                           const std::vector<WorkspaceDocument>& workspaces,
-                          std::optional<MintedRootKey> root, FirstFormat format) {
+                          std::optional<MintedRootKey> root, std::uint32_t format) {
     const std::uint64_t node = draw_node_id(random);
     MintedRootKey made = root ? std::move(*root) : mint_root_key(clock, random);
     std::vector<Submission> all;
-    const std::string version = version_for(workspaces, format);
+    const std::string version = version_with_format(program_version(), ledger_format_newest);
     all.push_back(of_system(RecordStart{{.node = node, .boot = 1, .version = version}}, ""));
-    if (format.has_audit_trail()) all.push_back(of_system(RaiseFormat{format.number}, ""));
+    all.push_back(of_system(RaiseFormat{format}, ""));
     all.push_back(of_system(CreateWorkspace{system_document()}, ""));
     all.push_back(of_system(root_key(std::move(made.wanted), "root"), "created with the ledger"));
     for (const WorkspaceDocument& workspace : workspaces) {
         all.push_back(of_system(CreateWorkspace{workspace}, "created with the ledger"));
     }
     all.push_back(of_system(RecordStop{{.node = node, .boot = 1}}, ""));
-    std::vector<Row> rows{row_of_node_id(node)};
-    if (format.is_open) rows.push_back({Family::meta, std::string(format_open_row), {}});
-    TRY(log.change({.erased = {}, .written = std::move(rows)}, Durability::deferred));
+    TRY(log.change({.erased = {}, .written = {row_of_node_id(node)}}, Durability::deferred));
     Tables tables;
     TRY(write_all(log, tables, clock, random, all));
     return std::move(made.root);

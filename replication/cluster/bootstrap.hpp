@@ -50,19 +50,13 @@ MintedRootKey mint_root_key(const Clock& clock, Random& random);
 std::optional<MintedRootKey> root_key_of(std::string_view token, const Clock& clock,
                                          Random& random);
 
-struct FirstFormat {
-    // Below audit_trail_format, the ledger begins in the oldest, until a feature needs a newer one.
-    std::uint32_t number = ledger_format_oldest;
-    bool is_open = false;  // the first start takes ledger_format_initial, or a lower format_max
-    bool has_audit_trail() const { return number >= audit_trail_format; }
-};
-
 // For an empty log: this node's id, the workspace `system`, a root key with all scopes, and the
 // `workspaces` besides. Refused as a whole, without an event, if one of those can't be made. The
 // root key is a new one where none is given.
 Bootstrapped begin_ledger(EventLog& log, const Clock& clock, Random& random,
                           const std::vector<WorkspaceDocument>& workspaces = {},
-                          std::optional<MintedRootKey> root = {}, FirstFormat format = {});
+                          std::optional<MintedRootKey> root = {},
+                          std::uint32_t format = ledger_format_newest);
 
 // One more key with all rights, whatever the others are.
 CreateKey create_root_key(WantedRootKey wanted);

@@ -38,7 +38,6 @@ public:
     Duration told_every() const { return election_timeout_ / 2; }
     // See ClockWatch.
     void heard(NodeId node, const ClockReading& theirs) { watch_.heard(node, theirs, boot_.now()); }
-    void heard(NodeId node, Timestamp wall) { watch_.heard(node, wall, boot_.now()); }
     // It told of its clocks before, and does no more.
     bool is_silent(NodeId node) const { return watch_.is_silent(node, boot_.now()); }
     // Who leads gives this node no lease since its clock is off, or does again.

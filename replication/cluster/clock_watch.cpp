@@ -19,21 +19,12 @@ Duration ClockWatch::Heard::clock() const {
 }
 
 void ClockWatch::heard(NodeId node, const ClockReading& theirs, BootTime now) {
-    Heard& heard = hear(node, theirs, now);
-    heard.tells_both = true;
+    const Heard& heard = hear(node, theirs, now);
     if (!theirs.agreed) return;
     // One that is hardly newer is this node's own, told back.
     const BootTime at = now - theirs.agreed->age;
     if (agreed_ && at <= agreed_->at + presence_) return;
     agreed_ = Agreed{.clock = heard.clock() + (theirs.agreed->wall - theirs.wall), .at = at};
-}
-
-void ClockWatch::heard(NodeId node, Timestamp wall, BootTime now) {
-    const auto found = heard_.find(node);
-    const bool is_told = found != heard_.end() && found->second.tells_both;
-    if (is_told && now - found->second.at <= presence_) return;
-    // As if its machine had been started in 1970.
-    hear(node, {.wall = wall, .boot = wall.time_since_epoch()}, now).tells_both = false;
 }
 
 ClockWatch::Heard& ClockWatch::hear(NodeId node, const ClockReading& theirs, BootTime now) {
@@ -50,7 +41,7 @@ ClockWatch::Heard& ClockWatch::hear(NodeId node, const ClockReading& theirs, Boo
 
 bool ClockWatch::is_silent(NodeId node, BootTime now) const {
     const auto found = heard_.find(node);
-    return found != heard_.end() && found->second.tells_both && now - found->second.at > presence_;
+    return found != heard_.end() && now - found->second.at > presence_;
 }
 
 std::optional<ClockReading::Agreed> ClockWatch::agreed(BootTime now) const {

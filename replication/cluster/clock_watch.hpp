@@ -48,16 +48,13 @@ public:
     // Another node's clocks said `theirs` when it wrote; `now` is when that came in, by this
     // node's.
     void heard(NodeId node, const ClockReading& theirs, BootTime now);
-    // The same of a node of an older program, which tells its wall clock alone, in its questions
-    // for a lease; passed over where it tells both.
-    void heard(NodeId node, Timestamp wall, BootTime now);
 
     // Judges all clocks, with what this node's say now.
     void look(const std::vector<NodeId>& voters, Timestamp wall, BootTime now);
 
     // Of this node or another one, as of the last look.
     ClockVerdict verdict(NodeId node) const;
-    // It told both clocks, and is taken for gone.
+    // It told its clocks before, and is taken for gone.
     bool is_silent(NodeId node, BootTime now) const;
     // For a reading.
     std::optional<ClockReading::Agreed> agreed(BootTime now) const;
@@ -78,7 +75,6 @@ private:
         // best of the last few counts; newest last.
         std::vector<Duration> boot_ahead;
         BootTime at;
-        bool tells_both = false;
 
         Duration clock() const;
     };

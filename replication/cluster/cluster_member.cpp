@@ -10,6 +10,7 @@
 #include "replication/cluster/joining.hpp"
 #include "replication/cluster/membership.hpp"
 #include "replication/cluster/passed_command.hpp"
+#include "replication/commit/old_format.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -169,6 +170,8 @@ void ClusterMember::know_format() {
     const std::uint32_t format = tables_.formats()->agreed;
     if (std::exchange(seen_format_, format) == format) return;
     logger_.info("ledger_format_agreed format={}", format);
+    if (format < ledger_format_oldest_written)
+        logger_.warn("old_format what=\"{}\"", old_format_advice);
     if (format > settings_.format_max) hooks_.left_behind(format);
     if (network_) network_->set_ledger_format(format);
 }
@@ -546,8 +549,7 @@ void ClusterMember::tell_leader(const Submission& said, std::function<void(bool)
                   words_deadline, questions_.add(leader, std::move(answered)));
 }
 
-// Another node leads, and who led before has fallen silent: nobody waits for it any longer. A node
-// of an older program, which does not say that it is there, is waited for until its link ends.
+// Another node leads, and who led before has fallen silent: nobody waits for it any longer.
 void ClusterMember::give_up_silent_leaders() {
     const NodeId leader = replica_.engine().status().leader;
     if (leader == no_node) return;
@@ -583,8 +585,7 @@ void ClusterMember::show_report(ClusterNode& node) const {
 }
 
 // Voters can't refuse what is committed. So nothing new is created once a majority would need a
-// disk that is nearly full, or if the leader's own is. Older versions report no disk: theirs count
-// as having room.
+// disk that is nearly full, or if the leader's own is.
 void ClusterMember::judge_disks() {
     const NodeId self{settings_.self.node};
     const DiskSpace own = hooks_.disk();
@@ -659,7 +660,8 @@ Standing ClusterMember::standing(const ClusterStatus& status) const {
         .is_clock_off = (clocks_.is_off() && !is_in_doubt) || was_refused(StaleReason::clock_off),
         .knows_leader = leader != no_node,
         .reaches_leader = leads_raft,
-        .is_slow = is_in_doubt || is_far || was_refused(StaleReason::too_slow)};
+        .is_slow = is_in_doubt || is_far || was_refused(StaleReason::too_slow),
+        .has_old_format = !leads_raft && has_old_format(tables_)};
     for (const ClusterNode& node : status.nodes) {
         if (node.node == leader && node.is_linked) standing.reaches_leader = true;
         if (node.role == NodeRole::learner) continue;

@@ -3,6 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
+#include "replication/commit/old_format.hpp"
 
 #include <boost/asio/post.hpp>
 #include <spdlog/logger.h>
@@ -15,7 +16,7 @@ namespace asio = boost::asio;
 
 namespace {
 
-// Refuses a lease. Older versions ignore it, and take an empty answer for a wrong clock.
+// Refuses a lease. An empty answer does too, for a wrong clock.
 constexpr const char* refused_as_slow = "slow";
 
 struct ReadLeaseQuestion {
@@ -83,7 +84,8 @@ void LeaseExchange::tell_applied(const RaftStatus& status) {
 
 // The answer is index:u64, empty where the node's clock is off, or `refused_as_slow`.
 void LeaseExchange::ask_for_lease(NodeId leader, std::uint64_t nonce) {
-    if (!network_) return;
+    // A leader that leaves the ledger in an old format decides by rules that this program lacks.
+    if (!network_ || has_old_format(tables_)) return;
     told_applied_ = 0;
     clock_exchange_.tell_clocks(leader);
     std::string question =
@@ -115,8 +117,7 @@ void LeaseExchange::take_lease_question(NodeId from, const std::string& question
     const auto asked = decode_fields<ReadLeaseQuestion>(question, fixed_integers);
     if (!asked) return answered({});
     const std::uint64_t nonce = asked->nonce;
-    clocks_.heard(from, asked->wall);
-    heard_clock_();
+    heard_clock_();  // the node has told its clocks just before
     const bool is_in_doubt = clock_exchange_.is_in_doubt(from);
     if (!is_in_doubt && is_clock_off(from)) return answered({});
     // A new request supersedes the node's pending ones.

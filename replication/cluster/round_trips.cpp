@@ -11,8 +11,6 @@ void RoundTrips::heard(NodeId node, BootTime now) {
         // A link that has just become slow shows in the echo that is overdue.
         const auto overdue = std::chrono::ceil<Duration>(now - *link.echoed - probe_interval);
         link.estimate = std::max(link.measured, overdue);
-    } else if (now - link.first_heard > patience) {
-        link.estimate = Duration::zero();
     }
 }
 

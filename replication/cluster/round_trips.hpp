@@ -19,8 +19,7 @@ namespace keyledger { inline namespace replication {
 class RoundTrips {
 public:
     static constexpr std::chrono::milliseconds probe_interval{500};
-    // A node that isn't heard for this long is forgotten. One that has never echoed after this long
-    // runs an older version, and its link counts as fast.
+    // A node that isn't heard for this long is forgotten.
     static constexpr std::chrono::seconds patience{6};
 
     // A clock reading of the node has arrived. Only such nodes are probed.

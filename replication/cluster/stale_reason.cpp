@@ -18,6 +18,8 @@ std::string_view to_text(StaleReason reason) {
             return "no_leader";
         case StaleReason::leader_unreachable:
             return "leader_unreachable";
+        case StaleReason::old_format:
+            return "old_format";
         case StaleReason::too_slow:
             return "too_slow";
         case StaleReason::catching_up:
@@ -35,6 +37,7 @@ StaleReason stale_reason(const Standing& standing) {
     if (standing.is_clock_off) return StaleReason::clock_off;
     if (!standing.knows_leader) return StaleReason::no_leader;
     if (!standing.reaches_leader) return StaleReason::leader_unreachable;
+    if (standing.has_old_format) return StaleReason::old_format;
     return standing.is_slow ? StaleReason::too_slow : StaleReason::catching_up;
 }
 

@@ -15,6 +15,7 @@ enum class StaleReason : std::uint8_t {
     no_majority,         // fewer voters can be reached than it takes to elect a leader
     no_leader,           // enough can be reached: an election is due, or under way
     leader_unreachable,  // another node leads, and there is no link to it
+    old_format,          // its leader is an older program, and keeps a format that this one leaves
     too_slow,            // its link is slow, or it has kept a change waiting for too long
     catching_up,         // it waits for the leader's confirmation, or for the newest events
 };
@@ -33,6 +34,7 @@ struct Standing {
     bool knows_leader = false;
     bool reaches_leader = false;  // has a link to it, or leads
     bool is_slow = false;         // as the leader says, or the round trip to it
+    bool has_old_format = false;  // see old_format.hpp
 };
 
 // The reason that has to be dealt with first. For a node that is not current.

@@ -1,5 +1,6 @@
 #include "replication/cluster/stopped_node.hpp"
 
+#include "replication/commit/old_format.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_tail.hpp"
 
@@ -98,7 +99,12 @@ Result<std::unique_ptr<StoppedNode>, LogFault> StoppedNode::open_if_alone(EventL
     node->replica_ =
         TRY(Replica::open(log, tables, node->applier_, random, settings, std::nullopt));
     TRY(node->replica_->run_alone());
-    if (!node->replica_->may_decide()) node.reset();
+    if (!node->replica_->may_decide()) return std::unique_ptr<StoppedNode>();
+    // A new ledger states its format itself, after its start.
+    if (log.next_seq() > 0 && has_old_format(tables)) {
+        if (const auto moved = node->commit({leave_old_format()}); !moved)
+            return LogFault{reason_of(moved.error(), "the ledger refused to leave its old format")};
+    }
     return node;
 }
 

@@ -6,7 +6,6 @@
 #include "ledger/log/read_watch.hpp"
 #include "ledger/policy/customer_meters.hpp"
 #include "ledger/stored/event_codec.hpp"
-#include "ledger/values/ledger_format.hpp"
 #include "replication/commit/batch_mark.hpp"
 #include "replication/commit/due_customers.hpp"
 #include "replication/commit/readings.hpp"
@@ -19,8 +18,6 @@
 namespace keyledger { inline namespace replication {
 namespace {
 
-// Programs that read this format note each retry of a check with an Idempotency-Key.
-constexpr std::uint32_t check_claims_format = 5;
 constexpr std::size_t check_claims_max = sizeof(Digest) / sizeof(std::uint64_t);
 // A charge becomes final when a series is this long, because each look-up walks it.
 constexpr std::size_t check_series_max = 16;
@@ -75,17 +72,6 @@ Draft event_without_rows() {
             .body = KeysUsed{}};
 }
 
-// Whether the first program that served this ledger could read refunds.
-bool began_with_refunds(const EventLog& log) {
-    constexpr std::uint64_t opening_events = 16;
-    for (std::uint64_t seq = 0; seq < opening_events; ++seq) {
-        const std::optional<Event> event = logged_event(log, seq);
-        if (const auto* start = event ? std::get_if<LedgerStarted>(&event->body) : nullptr)
-            return format_in_version(start->version) >= refunds_format;
-    }
-    return false;
-}
-
 // The rows of one check in the event of its batch.
 std::span<const UseRow> rows_at_position(const Event& event, std::size_t position) {
     const auto* used = std::get_if<KeysUsed>(&event.body);
@@ -116,7 +102,6 @@ Receipt CheckBatches::add(const CheckBatch& checks, std::set<KeyId>* unstarted) 
     builder_.end_uses();
     Receipt receipt;
     receipt.first_seq = view_.next_seq();
-    receipt.checks.event = 0;
     receipt.checks.verdicts.resize(checks.uses.size());
     for (const Withdrawal& withdrawal : checks.withdrawals) withdraw(checks.sender, withdrawal);
     const Digest slot = batch_slot(checks.sender, checks.tag);
@@ -165,8 +150,8 @@ void CheckBatches::seal_in_slot(Idempotency idempotency, std::span<Draft> drafts
 // A lone check is smaller in an event of its own, and a retry must claim the earlier charge.
 bool CheckBatches::may_share(const CheckBatch& checks, const Digest& slot,
                              const std::vector<SharedCheck>& shared) const {
-    return checks.uses.size() > 1 && view_.formats().agreed >= shared_checks_format &&
-           std::ranges::count(shared, slot, &SharedCheck::slot) == 0 && !slot_row(slot);
+    return checks.uses.size() > 1 && std::ranges::count(shared, slot, &SharedCheck::slot) == 0 &&
+           !slot_row(slot);
 }
 
 bool CheckBatches::has_missed() const {
@@ -180,8 +165,6 @@ void CheckBatches::start_due_plans(const CheckBatch& checks, Timestamp now,
         return use && customer_to_recount(view_, *use, now);
     };
     if (now < builder_.first_due_plan_ && std::ranges::none_of(checks.uses, awaits_recount)) return;
-    // A sender of version 0.4.0 answers 503 once a check has stayed undecided for half a second.
-    if (!require_format(circumstances(), split_format)) unstarted = nullptr;
     for (std::size_t i = 0; i < checks.uses.size(); ++i) {
         const auto& use = checks.uses[i];
         if (!use) continue;
@@ -205,10 +188,9 @@ void CheckBatches::decide_checks(const CheckBatch& checks, const Digest& slot,
         // A sender that named the slot could occupy those of other kinds of request.
         const Digest own_slot = use->idempotency ? check_slot(use->repeat_name) : Digest{};
         if (use->idempotency && !may_share(checks, own_slot, shared)) continue;
-        std::size_t bytes = stored_bytes_max(*use);
         // Its row may also state the balances of the built-in meters, and repeat another.
-        if (view_.formats().agreed >= meters_format)
-            bytes += (use->meters.size() + 3) * meter_stored_bytes;
+        const std::size_t bytes =
+            stored_bytes_max(*use) + (use->meters.size() + 3) * meter_stored_bytes;
         if (builder_.uses_ && builder_.uses_->bytes + bytes > use_rows_bytes_max) break;
         Result<Decision> decision = decision_on(given, *use);
         if (!decision) continue;
@@ -240,8 +222,7 @@ void CheckBatches::decide_keyed_checks(const CheckBatch& checks, BatchVerdicts& 
         Submission submission;
         submission.command = *use;
         submission.idempotency = {check_slot(use->repeat_name), use->idempotency->request};
-        if (all_nodes_know_claims())
-            submission.request_id = std::to_string(claim_of(checks.sender, checks.tag, i));
+        submission.request_id = std::to_string(claim_of(checks.sender, checks.tag, i));
         const Result<Receipt> receipt = builder_.add(submission, readings_);
         if (has_missed()) return;  // its next plan has become due this moment
         if (!receipt && customer_to_recount(view_, *use, builder_.now(), true)) continue;
@@ -290,7 +271,7 @@ void CheckBatches::withdraw(const Digest& sender, const Withdrawal& withdrawal) 
 
 void CheckBatches::withdraw_claim(const Digest& sender, const Withdrawal& withdrawal) {
     const auto [charge, charges] = charges_in(*withdrawal.slot);
-    if (!charge || charges >= check_series_max || !all_nodes_know_claims()) return;
+    if (!charge || charges >= check_series_max) return;
     Claims claims = claims_on(*charge);
     const Event* event = event_at(charge->first_seq);
     const std::span<const UseRow> rows = rows_of_charge(event, *charge);
@@ -301,8 +282,6 @@ void CheckBatches::withdraw_claim(const Digest& sender, const Withdrawal& withdr
 }
 
 void CheckBatches::refund(const Event& event, std::span<const UseRow> rows, const Digest& slot) {
-    // A caller that hangs up must not close the way back to an older version.
-    if (view_.formats().agreed < refunds_format && !began_with_refunds(builder_.log_)) return;
     const Circumstances given = circumstances();
     // After that time, the row of an earlier refund may be gone.
     if (event.envelope.time + BatchBuilder::idempotency_kept <= given.now) return;
@@ -329,7 +308,7 @@ Result<Receipt> CheckBatches::refund_keyed(Submission refund, const KeyedCheck& 
     Digest slot = sha256({"refunded check\n", name_of_charge(*charge)});
     if (claims_on(*charge).empty())
         slot = claims_slot(*charge, changes - 1);  // of the refund that this one repeats
-    else if (!slot_row(slot) && charges < check_series_max && all_nodes_know_claims())
+    else if (!slot_row(slot) && charges < check_series_max)
         slot = claims_slot(*charge, changes);
     refund.idempotency = Idempotency{.slot = slot};
     return builder_.add(refund, readings_);
@@ -386,11 +365,6 @@ void CheckBatches::state_claims(const IdempotencyRow& charge, const Claims& clai
     std::ranges::copy(bytes, stated.request.begin());
     Draft event = event_without_rows();
     seal_in_slot(std::move(stated), {&event, 1}, builder_.now());
-}
-
-// An older leader would serve a retry from a charge that is refunded.
-bool CheckBatches::all_nodes_know_claims() const {
-    return static_cast<bool>(require_format(circumstances(), check_claims_format));
 }
 
 const Event* CheckBatches::event_at(std::uint64_t seq) const {

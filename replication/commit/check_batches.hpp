@@ -16,7 +16,7 @@
 namespace keyledger { inline namespace replication {
 
 // A part of BatchBuilder. All that it remembers is in idempotency rows. None is ever
-// overwritten, which `audit verify --derived` would report as damage, in released versions too.
+// overwritten, which `audit verify --derived` would report as damage.
 class CheckBatches {
 public:
     // `readings` are as in BatchBuilder::add.
@@ -60,7 +60,6 @@ private:
     Series claim_rows(const IdempotencyRow& charge) const;
     Claims claims_on(const IdempotencyRow& charge) const;
     void state_claims(const IdempotencyRow& charge, const Claims& claims);
-    bool all_nodes_know_claims() const;
     // Null if it can't be read. The result lasts until the next call.
     const Event* event_at(std::uint64_t seq) const;
     std::optional<IdempotencyRow> slot_row(const Digest& slot) const;

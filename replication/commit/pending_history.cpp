@@ -128,7 +128,6 @@ bool PendingHistory::bills_earlier_use(const KeyChanged& move) const {
     if (account.settings.customer_since != account.created_at ||
         (move.changed & limit_settings) != 0)
         return true;
-    if (view_.formats().agreed < split_format) return false;
     // Otherwise only the bill tells an adoption from a sign-up. It is the customer's first row.
     const auto opens = [&](const Event& event) {
         const auto* used = std::get_if<KeysUsed>(&event.body);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace keyledger { inline namespace replication {
 namespace {
@@ -78,6 +79,7 @@ void fields(auto& io, MaybeConst<LimitLeft> auto& left) {
 template <class Io>
 void fields(Io& io, MaybeConst<EdgeVerdict> auto& verdict) {
     io.up_to(verdict.kind, VerdictKind::replayed);
+    io.require(std::to_underlying(verdict.kind) != 1);  // no kind has that number
     io.up_to(verdict.use.outcome, static_cast<Outcome>(outcomes_count - 1));
     io.up_to(verdict.use.exceeded, Limit::named);
     if (verdict.use.exceeded == Limit::named) io(verdict.use.exceeded_name);
@@ -94,10 +96,6 @@ void fields(auto& io, MaybeConst<AllowanceRequest> auto& request) {
     io.constant(limits_version);  // or a stray byte would pass for a counter
     for (auto& draw : request.draws) io(draw.counter);
     io.require(std::ranges::any_of(request.draws, &RateDraw::counter));
-}
-void fields(auto& io, MaybeConst<EdgeCheckRequest> auto& request) {
-    io.constant(limits_version);
-    io(request.uses);
 }
 template <class Io>
 void fields(Io& io, MaybeConst<LimitsAnswer> auto& answer) {
@@ -126,6 +124,7 @@ void fields(auto& io, MaybeConst<CheckBatch> auto& batch) {
 }
 void fields(auto& io, MaybeConst<BatchAnswer> auto& answer) {
     io.constant(check_batch_version);
+    io.constant(1);  // says that the event follows
     io(answer.event, answer.limits);
 }
 
@@ -140,14 +139,12 @@ std::optional<Message> decode_limits(std::string_view bytes) {
 }
 
 template std::string encode_limits(const AllowanceRequest&);
-template std::string encode_limits(const EdgeCheckRequest&);
 template std::string encode_limits(const LimitsAnswer&);
 template std::string encode_limits(const CheckBatch&);
 template std::string encode_limits(const BatchAnswer&);
 template std::optional<CheckBatch> decode_limits(std::string_view);
 template std::optional<BatchAnswer> decode_limits(std::string_view);
 template std::optional<AllowanceRequest> decode_limits(std::string_view);
-template std::optional<EdgeCheckRequest> decode_limits(std::string_view);
 template std::optional<LimitsAnswer> decode_limits(std::string_view);
 
 }}  // namespace keyledger::replication

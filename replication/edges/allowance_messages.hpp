@@ -55,7 +55,7 @@ struct KeyBalance {
     KeyUse use{};                 // without last_seq
     std::uint64_t rate_bits = 0;  // RateCell::bits()
     LeaseHolders holders{};
-    RateCounts further_rates{};  // since format 6
+    RateCounts further_rates{};
 };
 
 struct AllowanceRequest {
@@ -64,13 +64,7 @@ struct AllowanceRequest {
     std::vector<KeyId> balances{};
 };
 
-// What versions up to 0.3.0 know in place of a CheckBatch.
-// `use.idempotency->slot` is not sent: the leader derives it from `use.repeat_name`.
-struct EdgeCheckRequest {
-    std::vector<UseKey> uses{};
-};
-
-// The response of both routes.
+// The response to an AllowanceRequest, and a part of a BatchAnswer.
 struct LimitsAnswer {
     std::uint64_t seq = 0;                // verdicts and balances reflect at least this event
     std::vector<RateGrant> grants{};      // one for each draw
@@ -80,7 +74,7 @@ struct LimitsAnswer {
 
 // The response to a CheckBatch.
 struct BatchAnswer {
-    std::optional<std::uint64_t> event{};  // as in BatchVerdicts
+    std::uint64_t event = 0;  // as in BatchVerdicts
     LimitsAnswer limits{};
 };
 

@@ -1,7 +1,6 @@
 #include "replication/leases/edge_books.hpp"
 
 #include "ledger/rules/workspace.hpp"
-#include "ledger/values/ledger_format.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -19,9 +18,6 @@ constexpr std::uint64_t end_of_feed = std::numeric_limits<std::uint64_t>::max();
 // The moves of a head are kept only to tell how far an edge lags.
 constexpr std::chrono::milliseconds moves_merged_within{100};
 constexpr std::size_t moves_kept = 6000;
-
-// Edges that read only older formats also make a renewal urgent for X-Ledger-At-Least.
-constexpr std::uint32_t plain_renewals_format = 6;
 
 }  // namespace
 
@@ -124,20 +120,13 @@ void EdgeBooks::follow() {
     for (auto& [id, group] : groups_) group.book.follow();
 }
 
-// A grant proves nothing: the edge may not get it, or may not trust the key that signed it.
-bool EdgeBooks::shows_lease(const EdgeRunId& id, const EdgeAsk& ask) const {
-    if (ask.step == LeaseStep::renew) return !ask.is_urgent;
-    const EdgeRun* run = edges_->find_running(id);
-    return ask.step == LeaseStep::look && ask.is_urgent && run &&
-           format_in_version(run->version) < plain_renewals_format;
-}
-
 void EdgeBooks::hear(const EdgeRunId& id, const EdgeAsk& ask, std::uint64_t ticket, BootTime now) {
     const auto found = runs_.find(id);
     if (found == runs_.end()) return;
     Run& run = found->second;
     Group& group = groups_.at(run.group);
-    if (shows_lease(id, ask))
+    // A grant proves nothing: the edge may not get it, or may not trust the key that signed it.
+    if (ask.step == LeaseStep::renew && !ask.is_urgent)
         run.unleased_since.reset();
     else if (!run.unleased_since || now - run.heard_at > settings_.length())
         run.unleased_since = now;

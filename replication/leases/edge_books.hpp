@@ -101,7 +101,6 @@ private:
     void take_runs(const Edges& edges, BootTime now);
     void drop_ended_runs(BootTime now);
     void tell_holders(BootTime now);
-    bool shows_lease(const EdgeRunId& id, const EdgeAsk& ask) const;
     EdgeStatus status_of(const Run& run, BootTime now) const;
 
     const LeaseSettings settings_;

@@ -60,7 +60,7 @@ struct PeerSettings {
     std::string address;  // "host:port" where others reach it, of at most 300 bytes; may be empty
     // The oldest and the newest form of frames, entries and events that this program reads. Two
     // nodes talk if their ranges meet.
-    std::uint32_t format_min = ledger_format_oldest, format_max = ledger_format_newest;
+    std::uint32_t format_min = ledger_format_oldest_written, format_max = ledger_format_newest;
 
     std::chrono::milliseconds hello_deadline{5'000};
     std::chrono::milliseconds redial_after{100};  // doubled at each failure, up to the next

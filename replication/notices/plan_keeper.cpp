@@ -2,7 +2,6 @@
 
 #include "ledger/policy/recount.hpp"
 #include "ledger/rules/meter_quota.hpp"
-#include "ledger/values/ledger_format.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -43,7 +42,6 @@ bool PlanKeeper::step(Timestamp now) {
 
 // The balances themselves show what is left to do, so a new leader only has to look at them once.
 bool PlanKeeper::settle_some(const WorkspaceEntry& workspace, Timestamp now) {
-    if (tables_.formats()->agreed < meters_format) return false;
     MeterScan& scan = meters_[workspace.number];
     if (scan.left == 0) {
         const ReadGuard reading = tables_.read();
@@ -94,7 +92,7 @@ void PlanKeeper::find_change(const WorkspaceEntry& workspace, const Plan& plan, 
     // The change itself has recounted a small plan. The margin is for users who have left since.
     const auto [keys, accounts, customers] = workspace.plan_counts.of(plan.slug);
     bool seeks_windows = keys + accounts > recounts_per_command_max / 2;
-    bool seeks_limit = accounts > 0 && tables_.formats()->agreed >= split_format;
+    bool seeks_limit = accounts > 0;
     if (!seeks_windows && !seeks_limit) return;
     const auto seqs = history_.plan_events(workspace.slug, plan.slug, plan.seq);
     for (auto seq = seqs.rbegin(); seq != seqs.rend() && *seq > seen; ++seq) {

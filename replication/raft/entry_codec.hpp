@@ -37,7 +37,7 @@ struct EntryHeader {
 
 enum class EntryLeaves : std::uint8_t {
     plain,
-    packed,  // where they can be; from ledger format 3 on, when all members read it
+    packed,  // where they can be
 };
 std::string encode_entry(const EntryHeader& header, std::span<const StoredEvent> events,
                          EntryLeaves form = EntryLeaves::plain);

@@ -1,7 +1,6 @@
 #include "replication/raft/node_identity.hpp"
 
 #include "ledger/base/bytes.hpp"
-#include "ledger/stored/event_codec.hpp"
 
 #include <algorithm>
 #include <array>
@@ -54,17 +53,6 @@ bool is_edge(const EventLog& log) {
 
 std::uint64_t copied_until(const EventLog& log) {
     return number(log, copied_row).value_or(0);
-}
-
-bool is_format_open(const EventLog& log) {
-    if (!log.row(Family::meta, format_open_row) || copied_until(log) > 0) return false;
-    // Event 0 is the start of `init`, and a server's first start is only a few events later.
-    for (std::uint64_t seq = 1; seq < log.next_seq(); ++seq) {
-        const std::optional<StoredEvent> stored = log.read(seq);
-        const auto event = stored ? decode(stored->leaf, stored->personal) : std::nullopt;
-        if (!event || std::holds_alternative<LedgerStarted>(event->body)) return false;
-    }
-    return true;
 }
 
 Row row_of_copied(std::uint64_t events) {

@@ -6,7 +6,6 @@
 //   "boot"         u64            how often this node was started
 //   "edge"         ""             it never signs: it has no key to do it with
 //   "copied"       u64            so many events it had when it was restored, or left its cluster
-//   "format_open"  ""             `init` left the choice of the format to the first start
 
 #include "ledger/base/random.hpp"
 #include "ledger/base/result.hpp"
@@ -25,7 +24,6 @@ inline constexpr std::string_view cluster_id_row = "cluster_id";
 inline constexpr std::string_view boot_row = "boot";
 inline constexpr std::string_view edge_row = "edge";
 inline constexpr std::string_view copied_row = "copied";
-inline constexpr std::string_view format_open_row = "format_open";
 
 // Never 0.
 std::uint64_t draw_node_id(Random& random);
@@ -39,10 +37,6 @@ bool is_edge(const EventLog& log);
 // Before this one the events were another directory's, and signed there; 0 where none were.
 std::uint64_t copied_until(const EventLog& log);
 Row row_of_copied(std::uint64_t events);
-
-// Whether the next start chooses the ledger's format. It doesn't if the ledger was restored, if an
-// older version created it, or if a server of any version has run on it.
-bool is_format_open(const EventLog& log);
 
 // The number of the start that begins now, larger than any before it. It is on the disk before it
 // is used: the ledger may not have told this node yet of a start that it said to another.

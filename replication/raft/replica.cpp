@@ -2,7 +2,6 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/log/sync_log.hpp"
-#include "ledger/values/ledger_format.hpp"
 #include "replication/disk/disk_level.hpp"
 #include "replication/raft/raft_tail.hpp"
 
@@ -155,9 +154,8 @@ void Replica::propose(GrowingBatch& batch, std::function<void(CommitOutcome)> en
                                  .first_seq = batch.batch().first_seq,
                                  .proposer = in_flight_->proposer};
         // Packing only pays for an entry that is stored or sent.
-        const bool packs = !is_alone() && batch.view().formats().agreed >= packed_uses_format;
-        answer = engine_.propose(encode_entry(header, batch.batch().events,
-                                              packs ? EntryLeaves::packed : EntryLeaves::plain));
+        const EntryLeaves leaves = is_alone() ? EntryLeaves::plain : EntryLeaves::packed;
+        answer = engine_.propose(encode_entry(header, batch.batch().events, leaves));
     }
     if (answer != RaftAnswer::done) in_flight_->outcome = CommitOutcome::dropped;
 }

@@ -9,6 +9,7 @@
 #include "replication/cluster/passed_command.hpp"
 #include "replication/commit/check_batches.hpp"
 #include "replication/commit/due_customers.hpp"
+#include "replication/commit/old_format.hpp"
 #include "replication/commit/readings.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/sequencer/history_readers.hpp"
@@ -147,6 +148,12 @@ asio::awaitable<void> Sequencer::run_turn() {
     if (!commit_log_.may_decide()) {
         give_up(std::move(turn), {}, CommitOutcome::dropped);
         co_return;
+    }
+    if (has_old_format(tables_)) {
+        put_back(turn, 0);
+        // As a client's command, it is dropped if another node takes over, and never passed on.
+        turn.push_back({std::make_unique<const Submission>(leave_old_format()),
+                        [](const Submitted&) {}, Asker::client});
     }
     put_imports_last(turn);
     std::vector<Submitted> answers = decide(turn);
@@ -386,7 +393,7 @@ void Sequencer::give_up(std::vector<Waiting> turn, std::vector<Submitted> answer
 }
 
 bool Sequencer::has_work() {
-    const bool own_turn = !aside_.empty() && commit_log_.may_decide();
+    const bool own_turn = (!aside_.empty() || has_old_format(tables_)) && commit_log_.may_decide();
     const std::scoped_lock lock(queue_mutex_);
     counts_.queued = queue_.size() + aside_.size() + parked_commands_;
     return own_turn || !queue_.empty();
@@ -547,12 +554,9 @@ void Sequencer::start(std::function<void()> started, std::vector<Submission> uns
         is_start_recorded_ = true;
         started();
     };
-    const bool raises_format = settings_.format >= audit_trail_format && is_format_open(log_);
-    if (raises_format || owes_settings()) {
+    if (!settings_.recorded.empty()) {
         submit_own(RecordStart{start}, [](const Submitted&) {});
-        const RaiseFormat raise{std::min(settings_.format, ledger_format_initial)};
-        if (raises_format) submit_own(raise, [](const Submitted&) {});
-        state_settings(std::move(recorded));
+        say(settings_submission({node, boot_, settings_.recorded}), std::move(recorded));
     } else {
         submit_own(RecordStart{start}, std::move(recorded));
     }
@@ -616,7 +620,6 @@ asio::awaitable<void> Sequencer::flush_uses_regularly() {
         } while (!stopping_ && Steady::now() < due &&
                  uses_.rows_waiting() < settings_.flush_limits.rows_wanted);
         if (stopping_) continue;
-        if (owes_settings()) state_settings();
         const DiskLevel disk = disks_().needed.level;
         const Timestamp now = std::max(clock_.now(), tables_.ledger_time());
         // They wait in memory while the disk is nearly full. A stop writes them all the same.
@@ -741,15 +744,6 @@ void Sequencer::state_leases(std::vector<Command> words) {
     }
 }
 
-bool Sequencer::owes_settings() const {
-    return !settings_said_ && !settings_.recorded.empty() && tables_.formats()->records_requests();
-}
-
-void Sequencer::state_settings(std::function<void(Submitted)> answer) {
-    settings_said_ = true;
-    say(settings_submission({settings_.node, boot_, settings_.recorded}), std::move(answer));
-}
-
 void Sequencer::write_beside(CommitLog::Work work, std::function<void()> written) {
     // It must capture nothing: the coroutine outlives the lambda, and keeps only its arguments.
     const auto write = [](Sequencer& self, CommitLog::Work of,
@@ -791,7 +785,6 @@ void Sequencer::say_stop() {
     reads_.follow_erasures(tables_.retention()->erased_until);
     state_reads(reads_.take_all());
     state_leases(purses_.close(tables_));
-    if (owes_settings()) state_settings();
     stop_said_ = true;
     submit_own(RecordStop{{.node = settings_.node, .boot = boot_}},
                [this](const Submitted&) { end(); });

@@ -118,7 +118,6 @@ public:
     ReadBatcher& reads() { return reads_; }
 
     // Any thread.
-    std::uint32_t ledger_format() const { return tables_.known_format(); }
     // What checks may spend here of quotas that are leased; tended with each flush of uses.
     QuotaPurses& purses() { return purses_; }
 
@@ -210,8 +209,6 @@ private:
     void say(Submission own, std::function<void(Submitted)> answer);
     void state_reads(std::vector<ActorReads> all);
     void state_leases(std::vector<Command> words);
-    bool owes_settings() const;
-    void state_settings(std::function<void(Submitted)> answer = [](const Submitted&) {});
     void finish();
     void say_stop();
     void leave_unsaid();
@@ -256,7 +253,6 @@ private:
     bool finished_ = false;
     bool flush_in_flight_ = false;
     bool is_start_recorded_ = false;
-    bool settings_said_ = false;
     Timestamp uses_taken_at_{};
     std::atomic<Timestamp> recorded_until_{Timestamp{}};
     std::atomic<std::uint64_t> use_rounds_{0}, shown_use_rounds_{0}, refused_hurries_{0};

@@ -33,14 +33,6 @@ void check_request(const Request& request) {
     require(same.peer.address == request.peer.address);
 }
 
-void check_use(const UseKey& use) {
-    const auto again = decode_question(encode_question(use));
-    require(again && std::holds_alternative<UseKey>(*again));
-    const UseKey& same = std::get<UseKey>(*again);
-    require(same.digest == use.digest && same.workspace == use.workspace);
-    require(same.scopes == use.scopes && same.resource == use.resource && same.cost == use.cost);
-}
-
 template <class Message>
 void check_limits(const std::string& bytes) {
     const auto message = decode_limits<Message>(bytes);
@@ -57,14 +49,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     using namespace keyledger;
     const std::string bytes(reinterpret_cast<const char*>(data), size);
     check_limits<AllowanceRequest>(bytes);
-    check_limits<EdgeCheckRequest>(bytes);
     check_limits<CheckBatch>(bytes);
     check_limits<BatchAnswer>(bytes);
     check_limits<LimitsAnswer>(bytes);
-    if (const auto question = decode_question(bytes)) {
-        if (const auto* use = std::get_if<UseKey>(&*question)) check_use(*use);
-        if (question->index() == 0) check_request(*std::get<0>(*question)->request());
-    }
+    if (const auto question = decode_question(bytes); question && question->index() == 0)
+        check_request(*std::get<0>(*question)->request());
     if (const auto answer = decode_answer(bytes)) {
         const auto again = decode_answer(encode_answer(*answer));
         require(again && again->index() == answer->index());

@@ -30,34 +30,6 @@ std::optional<PassedQuestion> passed(const Request& request) {
     return decode_question(encode_question(request, "id-1", node));
 }
 
-UseKey a_use() {
-    UseKey use;
-    use.digest.fill(7);
-    use.workspace = "acme";
-    use.environment = "";
-    use.scopes = {"leads:read", "a:b"};
-    use.resource = Resource{"agent", "\xff/1"};
-    use.address = parse_address("2001:db8::1");
-    use.record_address = true;
-    use.cost = 1'000'000'000'000;
-    use.origin = "https://example.com";
-    use.idempotency = Idempotency{.slot = use.digest, .request = {}};
-    return use;
-}
-
-void check_equal(const UseKey& left, const UseKey& right) {
-    CHECK(left.digest == right.digest);
-    CHECK(left.workspace == right.workspace);
-    CHECK(left.environment == right.environment);
-    CHECK(left.scopes == right.scopes);
-    CHECK(left.resource == right.resource);
-    CHECK(left.address == right.address);
-    CHECK(left.record_address == right.record_address);
-    CHECK(left.origin == right.origin);
-    CHECK(left.cost == right.cost);
-    CHECK(left.idempotency == right.idempotency);
-}
-
 Response a_response() {
     Response response;
     response.status = 201;
@@ -131,18 +103,6 @@ TEST_CASE("what no client could have sent is no request") {
     CHECK_FALSE(decode_question(encode_question(a_request(), "id-1", 0)));
 }
 
-TEST_CASE("a use asks there what it asked here") {
-    const std::optional<PassedQuestion> question = decode_question(encode_question(a_use()));
-    REQUIRE(question);
-    check_equal(std::get<UseKey>(*question), a_use());
-
-    UseKey bare;
-    bare.digest.fill(1);
-    const std::optional<PassedQuestion> asked = decode_question(encode_question(bare));
-    REQUIRE(asked);
-    check_equal(std::get<UseKey>(*asked), bare);
-}
-
 TEST_CASE("an answer comes back as it was given") {
     for (const Unavailable why : {Unavailable::queue_full, Unavailable::stopping,
                                   Unavailable::not_leading, Unavailable::outcome_unknown}) {
@@ -158,20 +118,6 @@ TEST_CASE("an answer comes back as it was given") {
     CHECK(response.headers ==
           "Content-Type: application/json\r\nETag: \"1\"\r\nX-Ledger-Seq: 7\r\n");
     CHECK(response.body == a_response().body);
-
-    PassedVerdict verdict;
-    verdict.seq = 42;
-    verdict.use.outcome = Outcome::quota_exceeded;
-    verdict.use.add_remaining(Limit::quota, 3);
-    verdict.use.add_remaining(Limit::account_quota, -5);
-    verdict.use.exceeded = Limit::account_quota;
-    verdict.replayed = true;
-    const std::optional<PassedAnswer> said = decode_answer(encode_answer(verdict));
-    REQUIRE(said);
-    CHECK(std::get<PassedVerdict>(*said).seq == 42);
-    CHECK(std::get<PassedVerdict>(*said).use == verdict.use);
-    CHECK(std::get<PassedVerdict>(*said).replayed);
-    CHECK_FALSE(std::get<PassedVerdict>(*said).mismatched);
 }
 
 TEST_CASE("an answer that would break its connection is none") {
@@ -187,16 +133,13 @@ TEST_CASE("an answer that would break its connection is none") {
          {"A: b", "A: b\r\n\r\n", "\r\n", "A\r\n", "A b: c\r\n", "A: b\nC: d\r\n"}) {
         CHECK(is_refused([&](Response& response) { response.headers = lines; }));
     }
-    PassedVerdict verdict;
-    verdict.use.outcome = static_cast<Outcome>(outcomes_count);
-    CHECK_FALSE(decode_answer(encode_answer(verdict)));
 }
 
 TEST_CASE("bytes that were cut are no message, and altered ones do no harm") {
     const std::string request = encode_question(a_request(), "id-1", node);
-    const std::string use = encode_question(a_use());
+    const std::string batch = encode_question(PassedBatch{"checks"});
     const std::string answer = encode_answer(a_response());
-    for (const std::string& whole : {request, use, answer}) {
+    for (const std::string& whole : {request, batch, answer}) {
         for (std::size_t size = 0; size < whole.size(); ++size) {
             const std::string cut = whole.substr(0, size);
             CHECK_FALSE(decode_question(cut));

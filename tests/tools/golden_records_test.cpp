@@ -197,7 +197,7 @@ TEST_CASE("the messages about an edge's limits keep their bytes") {
     use.idempotency.emplace().request = {4};
     use.origin = "origin";
     use.repeat_name = "repeat";
-    check_golden_limits("edge_check", EdgeCheckRequest{{use, UseKey{}}});
+    check_golden_limits("check_batch", CheckBatch{.uses = {use, UseKey{}}});
     const EdgeVerdict verdict{
         VerdictKind::replayed,
         {Outcome::unknown,
@@ -208,6 +208,7 @@ TEST_CASE("the messages about an edge's limits keep their bytes") {
     const QuotaLease lease{{0, 0, 4}, 5, 6, 7, Duration(8)};
     const KeyBalance balance{key, 9, {10, instant(11), 0, 12, 13, 14}, 15, {lease, 16}};
     check_golden_limits("limits", LimitsAnswer{17, {{18, 19, 20}}, {verdict}, {balance, {}}});
+    check_golden_limits("batch_answer", BatchAnswer{.event = 5});
 }
 
 TEST_CASE("an edge's usage report keeps its bytes") {

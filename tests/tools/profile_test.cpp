@@ -1,6 +1,5 @@
 #include "tools/keyledger/profiles/profile.hpp"
 
-#include "http/api/workspaces/fitted_profile.hpp"
 #include "ledger/rules/node_formats.hpp"
 #include "tests/support/project_root.hpp"
 #include "tests/support/temporary_directory.hpp"
@@ -38,28 +37,11 @@ TEST_CASE("every profile of the folder is in the program, as it stands there") {
     CHECK(in_the_program == in_the_folder);
 }
 
-TEST_CASE("every profile fits every format, and moves none further than in 0.4.0") {
+TEST_CASE("no profile moves a ledger's format") {
     for (const WorkspaceDocument& profile : shipped_workspaces()) {
         INFO(profile.slug);
-        const auto needed = [&](std::uint32_t readable) {
-            const FittedProfile fitted = fit_profile(profile, ledger_format_oldest, readable);
-            return format_of(WorkspaceCreated{fitted.document});
-        };
-        for (std::uint32_t format = ledger_format_oldest; format <= ledger_format_newest; ++format)
-            CHECK(needed(format) <= format);
-        CHECK(needed(ledger_format_newest) <= (profile.slug == "horneross" ? 5U : 3U));
-        CHECK(fit_profile(profile, ledger_format_newest, ledger_format_newest).document == profile);
+        CHECK(format_of(WorkspaceCreated{profile}) <= ledger_format_oldest_written);
     }
-}
-
-TEST_CASE("a field that a profile gains waits for the ledger's format") {
-    const WorkspaceDocument released = *load_profile("hostreach").document;
-    WorkspaceDocument later = released;
-    later.require_customer = true;
-    const FittedProfile fitted = fit_profile(later, 4, ledger_format_newest);
-    CHECK(fitted.document == released);
-    REQUIRE(fitted.omitted.size() == 1);
-    CHECK(fitted.omitted.front().name == "requireCustomer");
 }
 
 TEST_CASE("a profile can be a file") {

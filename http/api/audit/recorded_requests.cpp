@@ -14,17 +14,22 @@ bool asks_for_audit_trail(const EventFilter& filter) {
     });
 }
 
-}  // namespace
-
-bool took_format_by_default(const AdminDoor& door) {
-    const std::uint64_t seq = door.tables().formats()->requests_since.seq;
-    if (seq <= 1) return false;  // event 1 is that of `init --format`
-    const std::optional<PastEvent> start = door.history().event(seq - 1);
-    const std::optional<PastEvent> raised = door.history().event(seq);
-    return start && std::holds_alternative<LedgerStarted>(start->event.body) && raised &&
-           std::holds_alternative<FormatRaised>(raised->event.body) &&
-           raised->event.envelope.actor.kind == ActorKind::system;
+// Whether no server answered a request before the move at `seq`. Some releases left the move to the
+// first start, and a ledger that they never started is moved right after the stop of its `init`.
+bool is_before_first_request(const History& history, std::uint64_t seq) {
+    if (seq <= 1) return true;
+    const auto first = history.event(0), before = history.event(seq - 1), move = history.event(seq);
+    if (!first || !before || !move || !std::holds_alternative<FormatRaised>(move->event.body))
+        return false;
+    const auto* init = std::get_if<LedgerStarted>(&first->event.body);
+    if (const auto* stop = std::get_if<LedgerStopped>(&before->event.body))
+        return init != nullptr && stop->node == init->node && stop->boot == init->boot;
+    const Envelope& envelope = move->event.envelope;
+    return std::holds_alternative<LedgerStarted>(before->event.body) &&
+           envelope.actor.kind == ActorKind::system && envelope.request_id.empty();
 }
+
+}  // namespace
 
 std::string requests_since_text(const AdminDoor& door, const EventFilter& filter,
                                 std::uint64_t begin) {
@@ -34,7 +39,7 @@ std::string requests_since_text(const AdminDoor& door, const EventFilter& filter
     const auto& since = formats->requests_since;
     // Unrecorded requests may lie between `filter.since` and the first event after it.
     const bool begins_later = filter.since ? *filter.since >= since.time : begin >= since.seq;
-    if (begins_later || since.seq == 1 || took_format_by_default(door)) return {};
+    if (begins_later || is_before_first_request(door.history(), since.seq)) return {};
     return to_rfc3339(since.time);
 }
 

@@ -10,9 +10,6 @@ namespace keyledger { inline namespace http {
 
 // These functions read events, so they belong on the history thread.
 
-// Whether the ledger took format 5 or a later one by itself at its first start, unasked.
-bool took_format_by_default(const AdminDoor& door);
-
 // Returns the value of X-Ledger-Requests-Since for a search from the event `begin` on. It is empty
 // unless the filter asks for records that the ledger's format lacked during that time.
 std::string requests_since_text(const AdminDoor& door, const EventFilter& filter,

@@ -89,12 +89,14 @@ asio::awaitable<void> AllowanceHandlers::allowance(Exchange& exchange) {
     }
     LimitsAnswer answer;
     for (const RateDraw& asked : request->draws) answer.grants.push_back(draw(*caller, asked));
-    respond(exchange, *caller, std::move(answer), std::move(keys));
+    add_balances(*caller, answer, std::move(keys));
+    exchange.response.content_type = "application/octet-stream";
+    exchange.response.body = encode_limits(answer);
 }
 
 asio::awaitable<void> AllowanceHandlers::check(Exchange& exchange) {
     auto batch = decode_limits<CheckBatch>(exchange.request.body);
-    if (!batch) co_return co_await check_unnumbered(exchange);
+    if (!batch) co_return answer_problem(exchange, ApiError::invalid_request);
     // An edge that was forgotten while it was cut off may still settle its open batches.
     const bool spends =
         std::ranges::any_of(batch->uses, [](const auto& use) { return use.has_value(); });
@@ -123,36 +125,6 @@ asio::awaitable<void> AllowanceHandlers::check(Exchange& exchange) {
     exchange.response.body = encode_limits(answer);
 }
 
-asio::awaitable<void> AllowanceHandlers::check_unnumbered(Exchange& exchange) {
-    const std::optional<EdgeCaller> caller = require_running(exchange);
-    if (!caller) co_return;
-    auto request = decode_limits<EdgeCheckRequest>(exchange.request.body);
-    if (!request) co_return answer_problem(exchange, ApiError::invalid_request);
-
-    std::set<KeyId> keys;
-    std::vector<Submission> uses;
-    std::vector<std::size_t> positions;
-    for (std::size_t i = 0; i < request->uses.size(); ++i) {
-        UseKey& use = request->uses[i];
-        const ReadGuard reading = tables_.read();
-        const KeyEntry* entry = tables_.find_digest(use.digest);
-        if (!is_key_of_group(*caller, entry) || !is_recordable(use)) continue;
-        // An edge that named the slot could occupy those of other kinds of request.
-        if (use.idempotency) use.idempotency->slot = check_slot(use.repeat_name);
-        Submission& submission = uses.emplace_back();
-        submission.idempotency = use.idempotency;
-        submission.command = std::move(use);
-        keys.insert(entry->id);
-        positions.push_back(i);
-    }
-    const auto results = co_await submit_together(door_.sequencer(), std::move(uses));
-    LimitsAnswer answer;
-    answer.verdicts.resize(request->uses.size());
-    for (std::size_t i = 0; i < results.size(); ++i)
-        answer.verdicts[positions[i]] = verdict_on_use(results[i]);
-    respond(exchange, *caller, std::move(answer), std::move(keys));
-}
-
 std::optional<EdgeCaller> AllowanceHandlers::require_running(Exchange& exchange) const {
     std::optional<EdgeCaller> caller = require_edge(tables_, exchange, door_.now());
     if (!caller || caller->run) return caller;
@@ -168,13 +140,6 @@ RateGrant AllowanceHandlers::draw(const EdgeCaller& caller, const RateDraw& aske
     const RateLimit* rate = rate_with_counter(terms_in(tables_, *entry, key), asked.counter);
     if (!rate) return {};
     return pools_.draw(asked, *rate, entry->rate_cell(asked.counter), door_.now());
-}
-
-void AllowanceHandlers::respond(Exchange& exchange, const EdgeCaller& caller, LimitsAnswer answer,
-                                std::set<KeyId> keys) const {
-    add_balances(caller, answer, std::move(keys));
-    exchange.response.content_type = "application/octet-stream";
-    exchange.response.body = encode_limits(answer);
 }
 
 void AllowanceHandlers::add_balances(const EdgeCaller& caller, LimitsAnswer& answer,

@@ -24,14 +24,10 @@ public:
     boost::asio::awaitable<void> check(Exchange& exchange);
 
 private:
-    // For edges up to version 0.3.0.
-    boost::asio::awaitable<void> check_unnumbered(Exchange& exchange);
     std::optional<EdgeCaller> require_running(Exchange& exchange) const;
     RateGrant draw(const EdgeCaller& caller, const RateDraw& asked);
     // Adds the balances of these keys and of their accounts.
     void add_balances(const EdgeCaller& caller, LimitsAnswer& answer, std::set<KeyId> keys) const;
-    void respond(Exchange& exchange, const EdgeCaller& caller, LimitsAnswer answer,
-                 std::set<KeyId> keys) const;
 
     AdminDoor& door_;
     const Tables& tables_;

@@ -94,7 +94,7 @@ asio::awaitable<std::string> FeedStream::next_frame() {
         const std::shared_ptr<const SigningKeys> keys = source_.signing_keys();
         if (!keys) break;
         std::uint32_t format = door_.tables().known_format();
-        if (format < derived_uses_format || format > request_.format) format = 0;
+        if (format > request_.format) format = 0;
         const bool has_moved = std::exchange(stated_format_, format) != format;
         if (std::exchange(signer_.keys, keys) != keys || has_moved)
             co_return opening(request_.position);

@@ -145,8 +145,7 @@ boost::asio::awaitable<void> LeaseHandler::lease(Exchange& exchange) {
                            .answer = *answer,
                            .received = received,
                            .sent = door_.now()};
-    if (door_.tables().formats()->records_requests())
-        append_header(exchange.response.headers, settings_wanted_header, "1");
+    append_header(exchange.response.headers, settings_wanted_header, "1");
     append_header(exchange.response.headers, newest_token_header,
                   edge_token_fingerprint(caller->group->id, caller->group->token));
     answer_with_lease(exchange, reply, *keys_.load());

@@ -324,10 +324,6 @@ std::string findings_document(const Tables& tables, const EdgeHoldings& holdings
     writer.field("workingKeys", found.working_keys).field("revoked", 0);
     const bool is_empty = times.empty() && found.values.empty();
     writer.field("finished", is_empty && !must_repeat);
-    const std::uint32_t format = found.values.empty() ? retention_format : erased_values_format;
-    const auto formats = tables.formats();
-    if (!is_empty && format > formats->agreed && format <= read_by_all(*formats, *tables.nodes()))
-        writer.field("movesToFormat", format);
     for (const char* const nobody : {"nodes", "absentEdges", "removedNodes"})
         writer.key(std::string_view(nobody)).begin_array().end_array();
     write_what_is_left(writer, holdings, coming, &found);

@@ -1,6 +1,5 @@
 #include "http/api/reviews/review_handlers.hpp"
 
-#include "http/api/audit/recorded_requests.hpp"
 #include "http/api/reviews/review_bodies.hpp"
 #include "http/door/paging.hpp"
 #include "projections/export/review_json.hpp"
@@ -89,15 +88,6 @@ bool find_signed_rules(StoredReview& review, std::uint64_t seen_at, CloseReview&
     command.rule_revisions = rules->revisions();
     command.are_rules_widened = rules->exceeds(*seen);
     return true;
-}
-
-// Below format 5, a signature covers no rules, so widened ones don't prevent it. Where nobody asked
-// for that format, a signer who hasn't seen the widened rules still gets such a signature.
-void leave_out_unseen_rules(const AdminDoor& door, CloseReview& command) {
-    if (!command.are_rules_widened || !took_format_by_default(door)) return;
-    command.rules.clear();
-    command.rule_edits.clear();
-    command.are_rules_widened = false;
 }
 
 Result<void> may_review_workspace(const AdminDoor& door, const Caller& caller,
@@ -233,7 +223,6 @@ asio::awaitable<Handled> sign_review(AdminDoor& door, Exchange& exchange, const 
         const auto prepare = [&] {
             if (review->count_more(checked_at)) return true;
             is_read = find_signed_rules(*review, body->rules_as_of, command);
-            leave_out_unseen_rules(door, command);
             return false;
         };
         co_await door.history_thread().run(prepare);

@@ -1,7 +1,6 @@
 #include "http/api/workspaces/workspace_handlers.hpp"
 
 #include "http/api/keys/key_counts.hpp"
-#include "http/api/workspaces/fitted_profile.hpp"
 #include "http/api/workspaces/workspace_body.hpp"
 #include "http/door/paging.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -19,44 +18,16 @@ namespace asio = boost::asio;
 
 constexpr std::size_t workspaces_per_turn = 64;
 
-namespace {
-
-std::uint32_t format_read_everywhere(const Tables& tables) {
-    std::uint64_t format = read_by_all(*tables.formats(), *tables.nodes());
-    const auto edges = tables.edges();
-    for (const auto& [edge, run] : edges->running)
-        format = std::min(format, format_read_by_edge(format_in_version(run.version)));
-    return static_cast<std::uint32_t>(format);
-}
-
-}  // namespace
-
 void WorkspaceHandlers::set_profiles(std::span<const WorkspaceDocument> profiles) {
     profiles_.assign(profiles.begin(), profiles.end());
 }
 
 void WorkspaceHandlers::list_profiles(Exchange& exchange) {
-    const std::uint32_t current = door_.tables().formats()->agreed;
-    const std::uint32_t readable = format_read_everywhere(door_.tables());
     ListWriter list;
-    std::vector<FittedProfile> profiles;
-    profiles.reserve(profiles_.size());
     for (const WorkspaceDocument& profile : profiles_) {
-        profiles.push_back(fit_profile(profile, current, readable));
-        write_workspace_members(list.items().begin_object(), profiles.back().document);
+        write_workspace_members(list.items().begin_object(), profile);
         list.items().end_object();
     }
-    JsonWriter& omitted = list.members().key("omitted").begin_array();
-    for (const FittedProfile& profile : profiles) {
-        for (const LaterField& field : profile.omitted) {
-            omitted.begin_object()
-                .field("profile", profile.document.slug)
-                .field("field", field.name)
-                .field("format", field.format)
-                .end_object();
-        }
-    }
-    omitted.end_array();
     answer_json(exchange, 200, list.finish());
 }
 

@@ -183,21 +183,5 @@ TEST_CASE("a node whose machine was started anew is heard anew") {
     CHECK(watcher.watch.ahead(two) == 0s);
 }
 
-TEST_CASE("a node of an older program tells its wall clock alone") {
-    Watcher watcher(3);
-    watcher.watch.heard(two, noon + watcher.now + 1h, watcher.boot());
-    CHECK(watcher.look() == Verdict::good);
-    CHECK(watcher.watch.ahead(two) == 1h);
-    CHECK_FALSE(watcher.watch.is_silent(two, watcher.boot() + 1h));
-    // Set back, it is seen at once; a little, after a few words.
-    watcher.watch.heard(two, noon + watcher.now, watcher.boot());
-    CHECK(watcher.watch.ahead(two) == 0s);
-    // Where both are told, the wall clock alone is passed over.
-    watcher.watch.heard(two, watcher.reading(two), watcher.boot());
-    watcher.watch.heard(two, noon + watcher.now + 1h, watcher.boot());
-    CHECK(watcher.watch.ahead(two) == 0s);
-    CHECK(watcher.watch.is_silent(two, watcher.boot() + 2s));
-}
-
 }  // namespace
 }  // namespace keyledger::clock_watch_test

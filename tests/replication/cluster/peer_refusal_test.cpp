@@ -63,7 +63,7 @@ TEST_CASE("two nodes that don't belong together both say why") {
 
 TEST_CASE("a node learns that the ledger of its cluster is beyond what it reads") {
     PeerSettings settings = test_peer_settings(1);
-    settings.format_max = ledger_format_oldest;
+    settings.format_max = ledger_format_oldest_written;
     TestPeer older(settings);
     std::atomic<std::uint32_t> beyond{0};
     older.network.set_left_behind([&](std::uint32_t format) { beyond = format; });
@@ -71,11 +71,22 @@ TEST_CASE("a node learns that the ledger of its cluster is beyond what it reads"
     older.link_with(upgraded);
     CHECK(beyond == 0);
     TestPeer ahead(test_peer_settings(3));
-    ahead.network.set_ledger_format(2);
+    ahead.network.set_ledger_format(ledger_format_newest);
     older.dial(ahead.address());
-    CHECK(becomes_true([&] { return beyond == 2; }));
+    CHECK(becomes_true([&] { return beyond == ledger_format_newest; }));
     CHECK(ahead.logs("peer_rejected node=1"));
     CHECK(ahead.times_logged("reason=no_common_format") == 1);
+}
+
+TEST_CASE("a node that reads no format which is still written gets no link") {
+    PeerSettings settings = test_peer_settings(1);
+    settings.format_min = ledger_format_oldest;
+    settings.format_max = ledger_format_oldest_written - 1;
+    TestPeer older(settings);
+    TestPeer upgraded(test_peer_settings(2));
+    older.dial(upgraded.address());
+    CHECK(upgraded.logs("peer_rejected node=1"));
+    CHECK(upgraded.times_logged("reason=no_common_format") == 1);
 }
 
 TEST_CASE("what is wrong is said once, and again when something else is") {

@@ -22,6 +22,7 @@ TEST_CASE("a node that refuses checks says what has to be dealt with first") {
     CHECK(reason_with([](Standing& s) { s.knows_leader = false; }) == StaleReason::no_leader);
     CHECK(reason_with([](Standing& s) { s.reaches_leader = false; }) ==
           StaleReason::leader_unreachable);
+    CHECK(reason_with([](Standing& s) { s.has_old_format = true; }) == StaleReason::old_format);
     // What a leader said of the clock is old by then.
     CHECK(reason_with([](Standing& s) {
               s.is_clock_off = true;

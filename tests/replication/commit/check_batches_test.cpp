@@ -34,14 +34,15 @@ struct Leader {
     std::uint64_t batches = 0;
     bool commits_each = true;  // otherwise, later steps find the earlier ones in the same commit
 
-    explicit Leader(std::uint32_t format, const QuotaLimit& quota = {1000, {}}) {
+    explicit Leader(const QuotaLimit& quota = {1000, {}}) {
+        constexpr std::uint32_t format = ledger_format_oldest_written;
         builder.clear();
         CreateKey key = new_key(1);
         key.settings.quota = quota;
-        for (const Command& command :
-             std::vector<Command>{CreateWorkspace{document(std::string(system_slug))},
-                                  RecordStart{{7, 1, version_with_format("1", format)}},
-                                  RaiseFormat{format}, CreateWorkspace{document("acme")}, key}) {
+        for (const Command& command : std::vector<Command>{
+                 RecordStart{{7, 1, version_with_format("1", format)}}, RaiseFormat{format},
+                 CreateWorkspace{document(std::string(system_slug))},
+                 CreateWorkspace{document("acme")}, key}) {
             Submission submission;
             submission.command = command;
             REQUIRE(builder.add(submission).has_value());
@@ -69,7 +70,7 @@ struct Leader {
     }
 
     void withdraw(const CheckBatch& batch, const Receipt& receipt, std::uint8_t position) {
-        Withdrawal withdrawal{batch.tag, receipt.checks.event.value_or(0), position};
+        Withdrawal withdrawal{batch.tag, receipt.checks.event, position};
         if (const auto& use = batch.uses[position]; use && use->idempotency)
             withdrawal.slot = use->idempotency->slot;
         CheckBatch own = batch_of({});
@@ -100,17 +101,16 @@ constexpr auto decided = VerdictKind::decided, replayed = VerdictKind::replayed;
 
 }  // namespace
 
-TEST_CASE("checks with idempotency keys share an event from format 6 on") {
-    const std::uint32_t format = GENERATE(5U, 6U);
-    Leader leader(format);
+TEST_CASE("checks with idempotency keys share an event") {
+    Leader leader;
     const Receipt receipt =
         leader.decide(leader.batch_of({check_of(1, "a"), check_of(2), check_of(4, "b")}));
-    CHECK(receipt.events == (format == 6 ? 1 : 3));
+    CHECK(receipt.events == 1);
     CHECK(leader.spent() == 7);
 }
 
 TEST_CASE("a full batch of keyed checks fits into its events") {
-    Leader leader(6);
+    Leader leader;
     std::vector<UseKey> uses;
     uses.reserve(batch_checks_max);
     for (std::size_t i = 0; i < batch_checks_max; ++i) {
@@ -123,7 +123,7 @@ TEST_CASE("a full batch of keyed checks fits into its events") {
 }
 
 TEST_CASE("a keyed check costs once, wherever its attempts stand") {
-    Leader leader(GENERATE(5U, 6U));
+    Leader leader;
     leader.commits_each = GENERATE(true, false);
     CheckBatch first = leader.batch_of({check_of(1, "a"), check_of(1, "a"), check_of(2, "b")});
     CHECK(kinds_in(leader.decide(first)) == std::vector{decided, replayed, decided});
@@ -136,7 +136,7 @@ TEST_CASE("a keyed check costs once, wherever its attempts stand") {
 }
 
 TEST_CASE("a withdrawal refunds its own check, once no attempt relies on it") {
-    Leader leader(GENERATE(5U, 6U));
+    Leader leader;
     leader.commits_each = GENERATE(true, false);
     const CheckBatch first = leader.batch_of({check_of(1, "a"), check_of(2), check_of(4, "b")});
     const Receipt decision = leader.decide(first);
@@ -155,7 +155,7 @@ TEST_CASE("a withdrawal refunds its own check, once no attempt relies on it") {
 }
 
 TEST_CASE("a receipt refunds the charge that it was given for, and a retry pays again") {
-    Leader leader(GENERATE(5U, 6U));
+    Leader leader;
     const Receipt first = leader.decide(leader.batch_of({check_of(1, "a"), check_of(4, "b")}));
     CHECK(leader.take_back("b", first).has_value());
     CHECK(leader.spent() == 1);
@@ -171,7 +171,7 @@ TEST_CASE("a receipt refunds the charge that it was given for, and a retry pays 
 }
 
 TEST_CASE("a receipt refunds nothing until its window has counted the check") {
-    Leader leader(6, QuotaLimit{.limit = 1000, .window = 1h});
+    Leader leader(QuotaLimit{.limit = 1000, .window = 1h});
     leader.decide(leader.batch_of({check_of(50)}));
     leader.clock.advance(1h);
     Submission refund;
@@ -185,7 +185,7 @@ TEST_CASE("a receipt refunds nothing until its window has counted the check") {
 }
 
 TEST_CASE("refunds and retries of one check can't go on without end") {
-    Leader leader(6);
+    Leader leader;
     leader.decide(leader.batch_of({check_of(100)}));
     int charges = 0;
     for (int round = 0; round < 40; ++round) {

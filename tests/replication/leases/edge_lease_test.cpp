@@ -135,9 +135,7 @@ TEST_CASE_METHOD(OneLeader, "an edge that takes none of its leases is not curren
                 books.hear(run, {.step = step, .is_urgent = true}, ++tickets, now);
         return books.statuses(now).at(run.edge);
     };
-    // An older edge does this for X-Ledger-At-Least, even with a lease.
-    CHECK(ask_for_a_while({LeaseStep::look, LeaseStep::renew}).state == EdgeState::current);
-    const EdgeStatus status = ask_for_a_while({LeaseStep::renew});
+    const EdgeStatus status = ask_for_a_while({LeaseStep::look, LeaseStep::renew});
     CHECK(status.state == EdgeState::slow);
     CHECK(status.renewals_fail);
     ask();

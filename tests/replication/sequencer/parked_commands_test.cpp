@@ -67,15 +67,13 @@ constexpr std::uint32_t anns_key = 2, bobs_key = 3;
 
 // Ann and Bob are on a daily plan, and each used 100 units yesterday.
 struct Shop {
-    explicit Shop(std::size_t queue_max = 1000, std::uint32_t format = ledger_format_newest) {
+    explicit Shop(std::size_t queue_max = 1000) {
         fill(log, clock);
-        node.emplace(log, clock,
-                     SequencerSettings{.queue_max = queue_max,
-                                       .flush_interval = 24h,
-                                       .format = format,
-                                       .history_threads = 1});
+        node.emplace(
+            log, clock,
+            SequencerSettings{.queue_max = queue_max, .flush_interval = 24h, .history_threads = 1});
         REQUIRE(node->run_until([this] { return node->started; }));
-        commit(RaiseFormat{format});
+        commit(RaiseFormat{ledger_format_newest});
         commit(CreatePlan{"acme", "daily", terms(CalendarUnit::day)});
         commit(CreatePlan{"acme", "yearly", terms(CalendarUnit::year)});
         for (const std::uint32_t number : {anns_key, bobs_key}) {
@@ -372,21 +370,12 @@ TEST_CASE("a due plan leaves only its customer's checks of a batch undecided") {
     CHECK(shop.log.usage_reads_by_ledger == 0);
 }
 
-TEST_CASE("a due plan leaves no check undecided while a node may be of an older version") {
-    Shop shop(1000, split_format - 1);
-    shop.make_anns_next_plan_due();
-    const EdgeVerdict verdict = shop.check_both().front();
-    CHECK(verdict.is_charged());
-    CHECK(verdict.use.remaining(Limit::account_quota) == Shop::limit - 101);
-    CHECK(shop.log.usage_reads_by_ledger == 0);
-}
-
 TEST_CASE("a debtor's withdrawn check waits for its read, and the others count once") {
     Shop shop;
     shop.used(bobs_key, 20);
     const Answer checks =
         shop.send({.tag = {0, 1}, .uses = {check_of(bobs_key, 3), check_of(anns_key, 7)}});
-    const std::uint64_t event = *std::get<Receipt>(shop.result_of(checks)).checks.event;
+    const std::uint64_t event = std::get<Receipt>(shop.result_of(checks)).checks.event;
     shop.commit(ChargeKey{key_id(anns_key), Shop::limit - 5});
     CheckBatch batch{.tag = {0, 2}, .uses = {}};
     batch.withdrawals = {{{0, 1}, event, 0}, {{0, 1}, event, 1}};

@@ -196,8 +196,7 @@ ExitCode transfer_leadership(Api& api) {
 
 ExitCode upgrade_ledger(Api& api) {
     RequestBody body(api.line());
-    // Scripts repeat this after a restore, which must not shut out the programs of format 5.
-    body.set("format", json_number(audit_trail_format));
+    body.set("format", json_number(ledger_format_newest));
     body.number("to", "format");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);

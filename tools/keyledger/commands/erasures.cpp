@@ -36,7 +36,6 @@ std::string erased_beside_keys(const JsonValue& erasure) {
 
 std::string advice_on_remaining(const std::string& why) {
     if (why == "in_use") return "in use: change it, then erase again";
-    if (why == "upgrade_unfinished") return "needs format 4";
     if (why == "other_owner") return "another owner: if it is the person, erase that --owner too";
     if (why == "shared_account") return "shared account: see --account";
     if (why == "permanent") return "can't be erased";
@@ -95,13 +94,6 @@ std::string not_erased_text(const JsonValue& erasure) {
 }
 
 // A sentence that ends with `end`, or nothing.
-std::string coming_format_text(const JsonValue& found, char end) {
-    const std::optional<std::uint64_t> format = number_at(found, "movesToFormat");
-    if (!format) return "";
-    return "Erasing moves the ledger to format " + std::to_string(*format) +
-           ", which older versions may not read." + end;
-}
-
 std::string erased_blocks_text(const JsonValue& erasure, char end) {
     std::string text;
     if (const JsonValue* kept = erasure.find("keptBlocks")) {
@@ -117,8 +109,8 @@ std::string erased_blocks_text(const JsonValue& erasure, char end) {
 
 std::string erasure_preview_text(const JsonValue& found) {
     return "Nothing was erased. To erase: " + erased_count(found, "keys", "key") + ", " +
-           erased_beside_keys(found) + ".\n" + coming_format_text(found, '\n') +
-           erased_blocks_text(found, '\n') + remaining_text(found) + not_erased_text(found);
+           erased_beside_keys(found) + ".\n" + erased_blocks_text(found, '\n') +
+           remaining_text(found) + not_erased_text(found);
 }
 
 std::string erasure_text(const JsonValue& erasure) {
@@ -146,9 +138,7 @@ std::optional<ExitCode> refused_at_terminal(Api& api, const std::string& subject
                                             const HttpCall& preview) {
     if (!can_ask() || api.line().has("yes")) return {};
     const JsonValue found = TRY(api.understand(api.ask(preview), erasure_members));
-    std::string caution = coming_format_text(found, ' ') + erased_blocks_text(found, ' ');
-    if (has_remaining(found, "upgrade_unfinished"))
-        caution += "Values that need format 4 will remain. ";
+    const std::string caution = erased_blocks_text(found, ' ');
     return refused_by_person(api, "erase",
                              caution + "Erase the personal data of " + subject + " from " +
                                  erased_count(found, "keys", "key") + ", of which " +
@@ -164,11 +154,6 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
         return api.fail("the ledger has no personal data of " + subject, ExitCode::not_found);
     const ExitCode shown = api.show(erasure, has_erased ? erasure_text : remaining_text);
     const auto is_left = [&](std::string_view why) { return has_remaining(erasure, why); };
-    if (is_left("upgrade_unfinished"))
-        return api.fail(
-            "some values can't be erased until all nodes read format 4: then erase again, "
-            "with --mention for the addresses and nicknames in the listed events",
-            ExitCode::conflict);
     if (is_left("in_use"))
         return api.fail(
             "values that name the person are still in use: change them, and erase again",

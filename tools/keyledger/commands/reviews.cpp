@@ -140,11 +140,6 @@ ExitCode end_review(Api& api, const std::string& action, const std::string& ques
     if (api.prints_curl()) return api.print_curl(call);
     if (const auto refused = refused_by_person(api, "close", question)) return *refused;
     const JsonValue review = TRY(api.understand(api.ask(call), {"id", "status"}));
-    if (action == "sign" && text_at(review, "workspace") == "system" && !review.find("rulesAsOf"))
-        api.fail(
-            "warning: the signature may not cover the sign-on rules: it does only in ledger "
-            "format 5, and needs --rules-as-of if they were widened during the review",
-            ExitCode::success);
     return api.show(review);
 }
 

@@ -1,6 +1,5 @@
 // `keyledger workspaces ...`.
 
-#include "http/api/workspaces/fitted_profile.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 
@@ -38,15 +37,6 @@ void add_catalogue(const CommandLine& line, RequestBody& body) {
     body.set("scopes", std::move(scopes));
 }
 
-void warn_of_omitted_fields(const Api& api, const JsonValue& profiles, const std::string& name) {
-    for (const JsonValue& omitted : items_at(profiles, "omitted")) {
-        if (text_at(omitted, "profile") != name) continue;
-        const auto format = static_cast<std::uint32_t>(number_at(omitted, "format").value_or(0));
-        api.fail("warning: " + omission_warning(name, {text_at(omitted, "field"), format}),
-                 ExitCode::success);
-    }
-}
-
 // The document of the server's profile that --profile names. Returns what the command ends with if
 // there is none.
 std::optional<ExitCode> start_from_profile(Api& api, RequestBody& body) {
@@ -63,7 +53,6 @@ std::optional<ExitCode> start_from_profile(Api& api, RequestBody& body) {
         const std::string slug = text_at(profile, "slug");
         if (slug == *name) {
             body.start_from(profile);
-            warn_of_omitted_fields(api, answer, slug);
             return {};
         }
         known += (known.empty() ? "" : ", ") + slug;

@@ -526,27 +526,16 @@ private:
     }
 
     void list_event(const LostEvent& event) {
-        const bool raises_format = event.type == FormatRaised::event_kind.name;
-        if (raises_format && (!lost_.is_exact || records_requests())) return;
-        if (raises_format)
-            api_.fail("admin requests are no longer recorded: run `keyledger ledger upgrade`",
-                      ExitCode::success);
+        // The ledger moves again when a change needs it.
+        if (event.type == FormatRaised::event_kind.name) return;
         Difference difference;
         if (!event.is_understood) ++unknown_;
-        if (!event.is_understood || raises_format || is_signed_by_replaced_key(event))
+        if (!event.is_understood || is_signed_by_replaced_key(event))
             difference.leave(event.type, event.after);
         else if (lost_.is_exact)
             difference.lose(event.type, event.after);
         report({"event", std::to_string(event.seq), event.workspace}, {}, event,
                std::move(difference));
-    }
-
-    // A ledger in format 5 has one of these, however it got there.
-    bool records_requests() {
-        const HttpAnswer answer = api_.ask_patiently(
-            api_.call("GET", "/v1/events?type=FormatRaised,SettingsStated&limit=1"));
-        const std::optional<JsonValue> page = parse_answer(answer.body);
-        return answer.status == 200 && page && !items_at(*page, "items").empty();
     }
 
     // The signing key may have been replaced because it had leaked.

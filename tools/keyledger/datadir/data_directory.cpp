@@ -246,7 +246,8 @@ Result<void, Failure> check_ledger_can_be_made(const std::string& data) {
 
 MadeLedger make_ledger(const std::string& data, const std::string& origin,
                        const std::vector<WorkspaceDocument>& workspaces,
-                       std::optional<MintedRootKey> root, const Clock& clock, FirstFormat format) {
+                       std::optional<MintedRootKey> root, const Clock& clock,
+                       std::uint32_t format) {
     namespace fs = std::filesystem;
     std::error_code error;
     const std::string unfinished = unfinished_path(data);

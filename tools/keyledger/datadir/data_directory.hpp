@@ -90,7 +90,7 @@ Result<void, Failure> check_ledger_can_be_made(const std::string& data);
 MadeLedger make_ledger(const std::string& data, const std::string& origin,
                        const std::vector<WorkspaceDocument>& workspaces = {},
                        std::optional<MintedRootKey> root = {}, const Clock& clock = system_clock(),
-                       FirstFormat format = {});
+                       std::uint32_t format = ledger_format_newest);
 
 // A ledger with what its checkpoints need.
 struct ServedLedger {

@@ -148,25 +148,16 @@ ExitCode recover(const std::string& data, RootKeyPlace& place) {
     return say(reason_of(made.error(), "the ledger refused a new root key"), ExitCode::error);
 }
 
-FirstFormat first_format_of(const Settings& settings) {
-    if (settings.format.empty()) return {.is_open = true};
-    const std::uint64_t number = decimal_number(settings.format).value_or(ledger_format_oldest);
-    return {.number = static_cast<std::uint32_t>(number)};
-}
-
 void print_next_steps(const Settings& settings) {
     // A script may capture both streams, and take all of it for the root key.
     if (!is_terminal(STDERR_FILENO)) return;
     print_error("Created a ledger in " + settings.data + ".");
-    const FirstFormat format = first_format_of(settings);
-    if (!format.is_open && !format.has_audit_trail())
-        print_error("It won't record admin requests until you run `keyledger ledger upgrade`.");
     print_error("Start the server, set KEYLEDGER_TOKEN to the root key, and create a workspace:");
     print_error("  keyledger workspaces create acme --name Acme --prefix ac --environment live");
 }
 
 MadeLedger make_configured_ledger(const Settings& settings, std::optional<MintedRootKey> root) {
-    const FirstFormat format = first_format_of(settings);
+    const auto format = static_cast<std::uint32_t>(settings.format_max);
     return make_ledger(settings.data, settings.origin, {}, std::move(root), system_clock(), format);
 }
 

@@ -138,7 +138,6 @@ constexpr auto spanish_scopes = std::to_array<std::pair<std::string_view, std::s
     {"es.platforms:read", "Consultar plataformas"},
 });
 
-// These settings need format 4, so the profile leaves them out.
 Command set_up_portal(const LedgerView& state) {
     const WorkspaceState& workspace = *state.workspace(hostreach_product().workspace);
     ChangeWorkspace change{workspace.document, workspace.revision};

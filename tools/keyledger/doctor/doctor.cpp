@@ -144,8 +144,6 @@ std::vector<Finding> look_at_metrics(const AskedServer& server, const HttpAnswer
         findings.push_back(
             judge_filling(free, std::chrono::duration_cast<std::chrono::seconds>(left)));
     }
-    if (const auto format = gauge_of(answer.body, "keyledger_ledger_format"))
-        findings.push_back(judge_audit_trail(static_cast<std::uint32_t>(*format)));
     std::vector<Finding> certificates = look_at_loaded_certificates(settings, answer.body);
     doubt_certificates(certificates, server);
     std::ranges::move(certificates, std::back_inserter(findings));

@@ -1,6 +1,7 @@
 #include "tools/keyledger/doctor/doctor_cluster.hpp"
 
 #include "http/text/json_build.hpp"
+#include "replication/commit/old_format.hpp"
 #include "replication/disk/disk_level.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/commands/cluster_view.hpp"
@@ -39,7 +40,7 @@ struct Cause {
 };
 
 // `no_majority` is said with numbers.
-constexpr std::array<Cause, 11> causes{{
+constexpr std::array<Cause, 12> causes{{
     {"starting", "it is starting", "wait; its log shows the progress"},
     {"stopping", "it is shutting down", "start it again"},
     {"quarantined", "it is in quarantine: its ledger does not match the signed checkpoint",
@@ -60,6 +61,8 @@ constexpr std::array<Cause, 11> causes{{
      "logs of all nodes"},
     {"leader_unreachable", "the leader can't be reached from here",
      "repair the network between the two"},
+    {"old_format", "its leader keeps the ledger in a format that this version doesn't write",
+     old_format_advice},
     {"too_slow", "it, or its link to the leader, is too slow for a read lease",
      "check its network, disk and load; it answers again once it has kept up for 30 seconds at "
      "most. If it is just far away, raise edges.slow_after on the voters"},

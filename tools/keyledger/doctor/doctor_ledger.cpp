@@ -1,7 +1,5 @@
 #include "tools/keyledger/doctor/doctor_ledger.hpp"
 
-#include "ledger/log/format_row.hpp"
-#include "replication/raft/node_identity.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -53,12 +51,6 @@ void read_newest(const EventLog& log) {
     });
 }
 
-Finding judge_stopped_audit_trail(const EventLog& log, const Settings& settings) {
-    if (settings.format_max < audit_trail_format || !is_format_open(log))
-        return judge_audit_trail(format_stated_in(log));
-    return {Health::ok, "audit trail", "admin requests are recorded from the first start on", {}};
-}
-
 }  // namespace
 
 std::vector<Finding> look_at_ledger(const Settings& settings) {
@@ -75,24 +67,9 @@ std::vector<Finding> look_at_ledger(const Settings& settings) {
         return {judge_ledger_fault(ledger.problem, ledger.exit_code == ExitCode::integrity, data)};
     read_newest(*ledger.log);
     if (auto what = fault.what()) return {judge_ledger_fault(std::move(*what), true, data)};
+    const std::string events = grouped(ledger.log->next_seq());
     return {
-        {Health::ok,
-         "ledger",
-         "no server has it open; it can be read, up to event " + grouped(ledger.log->next_seq()),
-         {}},
-        judge_stopped_audit_trail(*ledger.log, settings)};
-}
-
-Finding judge_audit_trail(std::uint32_t format) {
-    if (format >= audit_trail_format)
-        return {Health::ok, "audit trail", "admin requests and settings are recorded", {}};
-    return {Health::warn, "audit trail",
-            "below format 5, the ledger doesn't record refused sign-ins, unknown admin tokens, the "
-            "route, address and cause of refused requests, reads of single records and of the "
-            "configuration, which checks used derived tokens, the access rules that a review saw, "
-            "or the nodes' settings",
-            "once no node has a lower format_max, run `keyledger ledger upgrade`, after which "
-            "older versions can't read the ledger"};
+        {Health::ok, "ledger", "no server has it open; it can be read, up to event " + events, {}}};
 }
 
 }}  // namespace keyledger::tools

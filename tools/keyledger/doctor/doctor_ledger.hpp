@@ -13,7 +13,4 @@ namespace keyledger { inline namespace tools {
 // where the directory holds no ledger that this process may read.
 std::vector<Finding> look_at_ledger(const Settings& settings);
 
-// Says what a ledger of this format leaves out of its audit trail.
-Finding judge_audit_trail(std::uint32_t format);
-
 }}  // namespace keyledger::tools

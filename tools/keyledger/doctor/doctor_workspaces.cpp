@@ -84,7 +84,7 @@ private:
                         "owner gets a key that has no plan and is on no statement",
                  "adopt its owners with `keyledger customers adopt`, then run `keyledger "
                  "workspaces update " +
-                     slug + " --require-customer true` or set --default-plan (ledger format 5)"});
+                     slug + " --require-customer true` or set --default-plan"});
         if (serves_stale && !exact_plan.empty())
             findings_.push_back({Health::warn, "overdrafts",
                                  slug + " answers during an outage, but plans such as " +
@@ -101,7 +101,7 @@ private:
         if (scope == verify_scope)
             findings_.push_back({Health::ok, "callers",
                                  id + " has keys:verify, so it can also charge and refund",
-                                 "if it only checks tokens, use keys:check (ledger format 5)"});
+                                 "if it only checks tokens, use keys:check"});
         const bool is_portal = scope == "portal:write";
         if ((is_portal || scope == check_scope || scope == verify_scope) &&
             !member_at(key, "resource.id"))

@@ -20,7 +20,7 @@ constexpr CommandFlag add_flags[] = {
 };
 constexpr CommandFlag remove_flags[] = {yes};
 constexpr CommandFlag upgrade_flags[] = {
-    {"to", "FORMAT", "Format to move to, 5 or later [5]"},
+    {"to", "FORMAT", "Format to move to [the newest]"},
 };
 
 constexpr CommandRow rows[] = {
@@ -76,10 +76,11 @@ constexpr CommandRow rows[] = {
      .client = ClientUse::reads},
     {.run = via_api<upgrade_ledger>,
      .words = "ledger upgrade",
-     .summary = "Move the ledger to format 5, which records every admin request",
+     .summary = "Move the ledger to a newer format",
      .about =
-         "This can't be undone: older versions can no longer open or verify the ledger. Upgrade\n"
-         "all nodes, edges and verifiers first. It needs the scope *, and is safe to repeat.\n",
+         "This can't be undone: versions that lack the format can no longer open or verify the\n"
+         "ledger. Upgrade all nodes, edges and verifiers first. It needs the scope *, and is safe\n"
+         "to repeat.\n",
      .example = "keyledger ledger upgrade\n",
      .flags = upgrade_flags,
      .client = ClientUse::commands},

@@ -260,7 +260,6 @@ constexpr CommandRow rows[] = {
      .about =
          "Fields that you leave out stay as they are. An empty value clears a field: --owner ''.\n"
          "--metadata and --trust are merged: set a member or claim to null to remove it.\n"
-         "Changing --resource or --not-before needs format 3, which older versions can't open.\n"
          "So do accounts, calendar quotas and --allowed-origin. The origins that you give\n"
          "replace the key's list. A new quota window or time zone doesn't refill the quota.\n"
          "For several keys at once, only --expires-at can be changed.\n"

@@ -73,23 +73,17 @@ Result<JsonValue, std::string> enter(const Settings& settings, const ClusterDoor
     add_member(body, "peer", json_text(peer_address(settings)));
     add_member(body, "api", json_text(api_address(settings)));
     add_member(body, "edge", json_truth(cluster.edge));
-    const std::string without_format = to_json(body);
     add_member(body, "format", json_number(settings.format_max));
-    HttpCall call = door.call("POST", "/v1/cluster/nodes", to_json(body));
-    HttpAnswer answer = call_until_led(*door.client, call, logger);
-    // The oldest programs know no such member. What they write any node can read.
-    if (answer.status == 400 && answer.body.find("\"/format\"") != std::string::npos) {
-        call.body = without_format;
-        answer = call_until_led(*door.client, call, logger);
-    }
+    const HttpCall call = door.call("POST", "/v1/cluster/nodes", to_json(body));
+    const HttpAnswer answer = call_until_led(*door.client, call, logger);
     if (answer.status == 0) return "--join: " + answer.problem;
     if (answer.status != 201) {
         const bool was_removed = answer.body.find("node_was_removed") != std::string::npos;
         const bool is_too_old = answer.body.find("node_too_old") != std::string::npos;
         return cluster.join + " refused to add this node: " + std::to_string(answer.status) + " " +
                answer.body +
-               (is_too_old ? "; a new cluster takes format 6, unless its first node has "
-                             "`init --format` or format_max"
+               (is_too_old ? "; a new cluster takes the newest format, unless its `init` has "
+                             "a lower format_max"
                            : "") +
                (was_removed ? "; delete " + settings.data + "/ledger.joining to join as a new node"
                             : "");

@@ -71,14 +71,7 @@ MadeDevLedger make_dev_ledger(std::vector<WorkspaceDocument> workspaces,
     }
     const Timestamp now = system_clock().now();
     const StandingClock begin(data ? now - demo_length : now);
-    // A profile may move the format before the first start, which then wouldn't record the move.
-    const bool moves_early = std::ranges::any_of(workspaces, [](const WorkspaceDocument& profile) {
-        return format_of(WorkspaceCreated{profile}) >= audit_trail_format;
-    });
-    const FirstFormat format{
-        .number = moves_early ? std::min(format_max, ledger_format_initial) : ledger_format_oldest,
-        .is_open = !moves_early};
-    MadeLedger made = make_ledger(name, "", workspaces, {}, begin, format);
+    MadeLedger made = make_ledger(name, "", workspaces, {}, begin, format_max);
     if (made.root && data) {
         const auto filled =
             fill_demo_ledger(name, made.root->key, begin.now(), now, data->webhook_url);

@@ -1,6 +1,5 @@
 #include "tools/keyledger/server/serve.hpp"
 
-#include "http/api/workspaces/fitted_profile.hpp"
 #include "http/edge/edge_identity.hpp"
 #include "http/front_door.hpp"
 #include "projections/tables/session_spill.hpp"
@@ -217,10 +216,6 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
         ready += dev_help(*dev, browsable(address), is_local(settings.listen.front()),
                           sign_in_link(settings, listening.ports, dev->root));
     }
-    if (!dev && !tables.formats()->records_requests())
-        logger.info(
-            "requests_not_recorded what=\"to record admin requests and refused sign-ins, run "
-            "`keyledger ledger upgrade`\"");
     print_all(ready);
     logger.info("serving addresses={} seq={}", addresses_of(settings, listening.ports),
                 tables.applied());
@@ -241,17 +236,6 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
     running.end();
     logger.info("stopped seq={}", tables.applied());
     return ExitCode::success;
-}
-
-// A user's own file is taken as it is.
-WorkspaceDocument within_format_max(const std::string& name, WorkspaceDocument profile,
-                                    const Settings& settings, spdlog::logger& logger) {
-    if (std::ranges::count(shipped_profiles(), name, &ShippedProfile::name) == 0) return profile;
-    const auto format = static_cast<std::uint32_t>(settings.format_max);
-    FittedProfile fitted = fit_profile(std::move(profile), format, format);
-    for (const LaterField& field : fitted.omitted)
-        logger.warn("profile_field_omitted what=\"{}\"", omission_warning(name, field));
-    return std::move(fitted.document);
 }
 
 }  // namespace
@@ -279,8 +263,7 @@ ExitCode run_serve(const Settings& asked, spdlog::logger& logger) {
             print_error("--profile: " + profile.problem);
             return ExitCode::configuration;
         }
-        workspaces.push_back(
-            within_format_max(name, std::move(*profile.document), settings, logger));
+        workspaces.push_back(std::move(*profile.document));
     }
     Settings with_data = settings;
     std::optional<DemoReceiver> receiver;

@@ -115,7 +115,6 @@ struct Settings {
     std::string config;
     std::string data;
     std::string origin;
-    std::string format;
     std::string signing_key;
     std::string checkpoint_copy;
     WitnessSettings witness;

@@ -223,12 +223,6 @@ void check_data(LoadedSettings& loaded, SettingsUse use) {
         loaded.problems.push_back(
             "--root-key-from: the key is there already; not with --recover or --root-key-file");
     }
-    if (!settings.format.empty() && settings.recover) {
-        loaded.problems.push_back(
-            "--format: is for a new ledger; move this one with `keyledger ledger upgrade`");
-    }
-    if (decimal_number(settings.format) > settings.format_max)
-        loaded.problems.push_back("--format: is above format_max, so the server could not start");
     if (settings.if_missing && settings.recover)
         loaded.problems.push_back("--if-missing: can't be combined with --recover");
     if (missing && loaded.problems.size() == 1) loaded.exit_code = ExitCode::usage;

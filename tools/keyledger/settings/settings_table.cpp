@@ -86,14 +86,6 @@ std::string_view edge_name_problem(std::string_view text) {
     return is_name(text) ? "" : "must be 1 to 64 letters, digits, '.', '_' or '-'";
 }
 
-std::string_view first_format_problem(std::string_view text) {
-    static_assert(ledger_format_newest == 7 && ledger_format_initial == 6,
-                  "the texts of the setting `format` name it");
-    const std::uint64_t format = decimal_number(text).value_or(0);
-    const bool is_known = format >= ledger_format_oldest && format <= ledger_format_newest;
-    return is_known ? "" : "must be a whole number from 1 to 7";
-}
-
 Field path(std::string& value) {
     return TextField{value, "a path", path_problem};
 }
@@ -172,12 +164,6 @@ const SettingRow settings[] = {
      "given",
      [](Settings& s) -> Field {
          return TextField{s.origin, "a name", origin_problem};
-     }},
-    {"format", init, flag, "N",
-     "Create a ledger that versions with this format can read, until it uses a newer feature; by "
-     "default, the first start takes format 6, or a lower format_max",
-     [](Settings& s) -> Field {
-         return TextField{s.format, "a whole number from 1 to 7", first_format_problem};
      }},
     {"recover", init, flag, "",
      "Create another root key for an existing ledger, recorded as an event; the server may be "
@@ -317,11 +303,11 @@ const SettingRow settings[] = {
      "File on a shared volume from which new light edges start while no voter answers. Its folder "
      "must exist, and a new edge needs the token that the others used when the outage began",
      [](Settings& s) { return path(s.upstream.feed_copy); }, recorded},
-    {"format_max", serve, anywhere, "N",
+    {"format_max", both, anywhere, "N",
      "Highest ledger format to write, so that older versions can read the ledger "
      "(docs/operate/upgrading.md)",
      [](Settings& s) -> Field {
-         return CountField{s.format_max, ledger_format_oldest, ledger_format_newest};
+         return CountField{s.format_max, ledger_format_oldest_written, ledger_format_newest};
      }},
     {"seal_interval", serve, anywhere, "DURATION",
      "How often to seal the state of all key histories in the ledger, so that they can be proved "

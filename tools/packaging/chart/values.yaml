@@ -22,8 +22,6 @@ ledger:
   create: true
   # Its name in its checkpoints, such as keys.example.com/ledger. It can't be changed later.
   origin: ""
-  # A new ledger takes format 6. Set an older one, such as 5, only if older versions must read it.
-  format: ""
 
 # The Secret whose `root.key` is the administrator's token, made by `keyledger tokens generate >root.key`.
 rootKey:

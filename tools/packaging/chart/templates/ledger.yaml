@@ -74,15 +74,15 @@ spec:
             - init
             - --if-missing
             - --root-key-from=/run/secrets/root-key/root.key
-            {{- with .Values.ledger.format }}
-            - --format={{ int . }}
-            {{- end }}
             {{- with .Values.ledger.origin }}
             - {{ print "--origin=" (include "keyledger.text" .) | quote }}
             {{- end }}
           env:
             # If the first volume was lost, init refuses to start a second ledger beside the running nodes.
             - {name: KEYLEDGER_JOIN, value: "https://{{ $name }}.{{ .Release.Namespace }}.svc:8470"}
+            {{- with (.Values.settings | default dict).KEYLEDGER_FORMAT_MAX }}
+            - {name: KEYLEDGER_FORMAT_MAX, value: {{ int . | quote }} }
+            {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/keyledger}
