@@ -271,6 +271,7 @@ if(KEYLEDGER_TESTS)
         http/idempotency_key_test.cpp
         http/if_match_test.cpp
         http/json_document_test.cpp
+        http/json_scanner_test.cpp
         http/leaks_test.cpp
         http/limit_headers_test.cpp
         http/messages_test.cpp

@@ -4,6 +4,7 @@
 #include "http/import/import_digest.hpp"
 #include "http/import/import_item.hpp"
 #include "http/import/import_row.hpp"
+#include "http/json/json_scanner.hpp"
 #include "http/text/csv.hpp"
 #include "http/text/json_build.hpp"
 #include "http/text/json_problem.hpp"
@@ -90,25 +91,6 @@ RowCells cells_of_object(const JsonValue& key, ImportPlan& plan) {
     return row;
 }
 
-// Behind the brace that closes the first object.
-std::size_t end_of_object(std::string_view text) {
-    std::size_t depth = 0;
-    bool is_quoted = false;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const char c = text[i];
-        if (is_quoted && c == '\\') {
-            ++i;
-        } else if (c == '"') {
-            is_quoted = !is_quoted;
-        } else if (!is_quoted && c == '{') {
-            ++depth;
-        } else if (!is_quoted && c == '}' && (depth == 0 || --depth == 0)) {
-            return i + 1;
-        }
-    }
-    return text.npos;
-}
-
 // A line that says all as the API wants it goes on as it is.
 ImportRow api_row(JsonValue key, std::string_view record, const ImportChoices& choices) {
     std::string& digest = std::ranges::find(key.items, "digest", &JsonValue::name)->text;
@@ -144,7 +126,7 @@ std::string too_many_columns(const ImportPlan& plan) {
 
 bool ImportFormat::is_api_json(std::string_view beginning) const {
     beginning.remove_prefix(std::min(beginning.find_first_not_of(" \t\r\n["), beginning.size()));
-    const auto first = parse_answer(beginning.substr(0, end_of_object(beginning)));
+    const auto first = parse_answer(beginning.substr(0, JsonScanner().end_of_object(beginning)));
     return first && is_api_key(*first) && !plan_.choices().changes_columns();
 }
 
@@ -153,14 +135,14 @@ void ImportFormat::recognise_values(std::string_view text, bool is_all) {
     text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
     const std::size_t newline = text.find('\n');
     const bool has_line = newline != text.npos || is_all;
-    const bool goes_on =
-        text.starts_with('{') && has_line && end_of_object(text.substr(0, newline)) == text.npos;
+    const bool goes_on = text.starts_with('{') && has_line &&
+                         JsonScanner().end_of_object(text.substr(0, newline)) == text.npos;
     if (text.starts_with('[') || goes_on) kind_ = Kind::json_values;
 }
 
 std::size_t ImportFormat::end_of_record(std::string_view text, bool is_all) {
     if (kind_ == Kind::unknown) recognise_values(text, is_all);
-    if (kind_ == Kind::json_values) return end_of_object(text);
+    if (kind_ == Kind::json_values) return JsonScanner().end_of_object(text);
     return kind_ == Kind::table ? end_of_table_row(text, separator_) : text.find('\n');
 }
 

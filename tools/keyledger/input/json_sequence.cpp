@@ -1,5 +1,8 @@
 #include "tools/keyledger/input/json_sequence.hpp"
 
+#include "http/json/json_scanner.hpp"
+
+#include <algorithm>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
@@ -17,34 +20,18 @@ bool JsonSequence::skip_blanks() {
     return !text_.empty();
 }
 
-bool JsonSequence::has_byte() {
-    return at_ < object_bytes_max_ && (at_ < text_.size() || read_more_(text_));
-}
-
-void JsonSequence::skip_string() {
-    while (has_byte()) {
-        const std::size_t quote = text_.find('"', at_);
-        if (quote == std::string::npos) {
-            at_ = text_.size();
-            continue;
-        }
-        at_ = quote + 1;
-        const std::size_t backslashes = quote - 1 - text_.find_last_not_of('\\', quote - 1);
-        if (backslashes % 2 == 0) return;
-    }
-}
-
 std::optional<std::string_view> JsonSequence::next() {
     if (!problem_.empty() || !skip_blanks()) return {};
     if (text_.front() != '{') {
         problem_ = "is not a JSON object";
         return {};
     }
-    for (std::size_t depth = 0; has_byte();) {
-        const char byte = text_[at_++];
-        if (byte == '"') skip_string();
-        if (byte == '{') ++depth;
-        if (byte == '}' && --depth == 0) return std::string_view(text_).substr(0, at_);
+    JsonScanner scanner;
+    while (at_ < object_bytes_max_ && (at_ < text_.size() || read_more_(text_))) {
+        const std::string_view piece = std::string_view(text_).substr(at_, object_bytes_max_ - at_);
+        const std::size_t end = scanner.end_of_object(piece);
+        at_ += std::min(end, piece.size());
+        if (end != piece.npos) return std::string_view(text_).substr(0, at_);
     }
     problem_ = at_ < object_bytes_max_
                    ? "is cut off"

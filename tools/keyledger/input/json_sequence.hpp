@@ -27,8 +27,6 @@ public:
 
 private:
     bool skip_blanks();
-    bool has_byte();
-    void skip_string();
 
     std::string text_;
     ReadMore read_more_;

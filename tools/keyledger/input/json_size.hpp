@@ -1,6 +1,8 @@
 #pragma once
 // Measures a JSON text before it is parsed: a value of two bytes takes about 100 in memory.
 
+#include "http/json/json_scanner.hpp"
+
 #include <cstddef>
 #include <string_view>
 
@@ -12,12 +14,9 @@ inline constexpr std::size_t saved_row_values_max = 2'000'000;
 // Each `,`, `[` and `{` outside of strings counts as one.
 inline std::size_t count_json_values(std::string_view text) {
     std::size_t count = 0;
-    bool is_in_string = false, is_escaped = false;
-    for (const char byte : text) {
-        if (byte == '"' && !is_escaped) is_in_string = !is_in_string;
-        is_escaped = !is_escaped && byte == '\\';
-        if (!is_in_string && (byte == ',' || byte == '[' || byte == '{')) ++count;
-    }
+    JsonScanner scanner;
+    for (const char byte : text)
+        if (scanner.add(byte) && (byte == ',' || byte == '[' || byte == '{')) ++count;
     return count;
 }
 

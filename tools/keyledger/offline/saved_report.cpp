@@ -165,17 +165,12 @@ void ReportParser::flatten(const JsonValue& value, const std::string& name, Repo
 
 // Cuts each row out of its document, which may be larger than the memory.
 void ReportParser::add_json(char next) {
-    if (in_quotes_) {
-        text_ += next;
-        in_quotes_ = is_escaped_ || next != '"';
-        is_escaped_ = !is_escaped_ && next == '\\';
-        return;
-    }
-    if (next == ' ' || next == '\t' || next == '\n') return;
+    const bool is_outside_strings = scanner_.add(next);
+    if (is_outside_strings && (next == ' ' || next == '\t' || next == '\n')) return;
     if (depth_ == 0 && next != '{') return fail("is not a JSON object");
     if (next == ',' && text_.size() == items_begin_) return;
     text_ += next;
-    in_quotes_ = next == '"';
+    if (!is_outside_strings) return;
     if (next == '{' || next == '[') {
         if (++depth_ == 2 && (text_.ends_with(R"("items":[)") || text_.ends_with(R"("files":[)")))
             items_begin_ = text_.size();

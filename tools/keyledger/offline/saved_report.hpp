@@ -3,6 +3,7 @@
 // it again.
 
 #include "http/json/json_document.hpp"
+#include "http/json/json_scanner.hpp"
 #include "http/text/input_file.hpp"
 
 #include <deque>
@@ -55,7 +56,8 @@ private:
     bool is_csv_;
     std::string text_;  // of the unfinished record or document
     std::uint64_t line_ = 1;
-    bool follows_return_ = false, in_quotes_ = false, is_escaped_ = false;
+    bool follows_return_ = false, in_quotes_ = false;
+    JsonScanner scanner_;
     std::size_t depth_ = 0;
     std::size_t items_begin_ = 0;  // in text_, while the list of rows is open
     std::size_t head_bytes_ = 0, row_bytes_ = 0;

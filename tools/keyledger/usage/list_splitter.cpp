@@ -36,13 +36,9 @@ bool ListSplitter::add_byte(char byte) {
     }
     std::string& text = place_ == Place::in_item ? item_ : rest_;
     if (text.size() == bytes_max_) return false;
-    text.push_back(is_blank && !is_in_string_ ? ' ' : byte);
-    if (is_in_string_) {
-        is_in_string_ = is_escaped_ || byte != '"';
-        is_escaped_ = !is_escaped_ && byte == '\\';
-        return true;
-    }
-    is_in_string_ = byte == '"';
+    const bool is_outside_strings = scanner_.add(byte);
+    text.push_back(is_blank && is_outside_strings ? ' ' : byte);
+    if (!is_outside_strings) return true;
     if (byte == '{' || byte == '[') ++depth_;
     if (byte == '}' || byte == ']') --depth_;
     constexpr int depth_of_items = 2;

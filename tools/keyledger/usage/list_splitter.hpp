@@ -2,6 +2,7 @@
 // Takes the items out of a list, {"items": [...], ...}, while it arrives.
 
 #include "http/json/json_document.hpp"
+#include "http/json/json_scanner.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -38,7 +39,8 @@ private:
     std::string item_, rest_;
     Place place_ = Place::head;
     int depth_ = 0;
-    bool is_in_string_ = false, is_escaped_ = false, has_failed_ = false;
+    JsonScanner scanner_;
+    bool has_failed_ = false;
 };
 
 }}  // namespace keyledger::tools
