@@ -10,8 +10,8 @@
 namespace keyledger { inline namespace http {
 
 // Returns the query from X-Keyledger-Query if the URL's is `query=header`, and otherwise the URL's.
-// If a proxy drops the header, or an older node ignores it, `query` is refused as an unknown
-// parameter. So a search never returns an unfiltered list, whose keys somebody might then revoke.
+// If a proxy drops the header, `query` is refused as an unknown parameter. So a search never
+// returns an unfiltered list, whose keys somebody might then revoke.
 inline std::string_view query_of_url_or_header(Exchange& exchange) {
     constexpr std::string_view name = "X-Keyledger-Query";
     const Request& request = exchange.request;

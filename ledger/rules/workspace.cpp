@@ -6,43 +6,6 @@
 #include <algorithm>
 
 namespace keyledger { inline namespace ledger {
-namespace {
-
-// Returns whether the value was set.
-template <class Value>
-bool unset_value(Value& value) {
-    return std::exchange(value, Value{}) != Value{};
-}
-
-bool unset_free_marks(WorkspaceDocument& document) {
-    const bool was_set = has_free_environment(document);
-    for (Environment& environment : document.environments) environment.is_free = false;
-    return was_set;
-}
-
-bool unset_portal_statements(WorkspaceDocument& document) {
-    return document.portal && unset_value(document.portal->statements);
-}
-
-// Texts for scopes count too: older programs would store them, but then refuse every patch.
-bool unset_portal_options(WorkspaceDocument& document) {
-    if (!document.portal) return false;
-    const PortalSettings before = *document.portal;
-    document.portal->brand.clear();
-    document.portal->max_grace.reset();
-    std::erase_if(document.portal->texts,
-                  [](const auto& text) { return text.first.find(':') != std::string::npos; });
-    return document.portal != before;
-}
-
-// The parts that came in a later format than their field.
-constexpr std::pair<LaterField, bool (*)(WorkspaceDocument&)> later_parts[] = {
-    {{"free environments", free_environments_format, "environments"}, unset_free_marks},
-    {{"portal statements", meters_format, "portal"}, unset_portal_statements},
-    {{"portal options", portal_options_format, "portal"}, unset_portal_options},
-};
-
-}  // namespace
 
 std::vector<WorkspaceField> workspace_table_from(std::initializer_list<std::string_view> first) {
     std::vector<WorkspaceField> rows(workspace_table.begin(), workspace_table.end());
@@ -68,26 +31,6 @@ std::uint32_t format_of_document(const WorkspaceDocument& document) {
         if (portal->statements) format = std::max(format, meters_format);
     }
     return format;
-}
-
-std::vector<LaterField> remove_fields(WorkspaceDocument& document,
-                                      const std::function<bool(const LaterField&)>& is_unwanted) {
-    // Of several fields that need the same format, a refusal blames the first.
-    static const auto rows = workspace_table_from(
-        {"meters", "environments", "tokenFrom", "resourceScopes", "requireCustomer", "defaultPlan",
-         "staleFor", "suspendUnusedAfter", "derivedTokens", "maxKeyLifetime"});
-    const auto unset = [&](auto member) { return unset_value(document.*member); };
-    std::vector<LaterField> removed;
-    for (const WorkspaceField& row : rows) {
-        for (const auto& [part, unset_part] : later_parts)
-            if (part.blamed == row.name && is_unwanted(part) && unset_part(document))
-                removed.push_back(part);
-        const LaterField whole{row.name, row.format};
-        if (row.format > ledger_format_oldest && is_unwanted(whole) &&
-            std::visit(unset, row.member))
-            removed.push_back(whole);
-    }
-    return removed;
 }
 
 Duration stale_allowance(const WorkspaceDocument& document) {

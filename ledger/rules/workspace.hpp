@@ -177,16 +177,6 @@ std::vector<WorkspaceField> workspace_table_from(std::initializer_list<std::stri
 // The newest format among the fields, and the parts of fields, that are set.
 std::uint32_t format_of_document(const WorkspaceDocument& document);
 
-// A field, or a part of one, that the oldest format lacks.
-struct LaterField {
-    std::string_view name;  // in warnings
-    std::uint32_t format = 0;
-    std::string_view blamed = name;  // the field that it is, or is a part of
-};
-// Unsets those for which `is_unwanted` holds, and returns the ones that were set.
-std::vector<LaterField> remove_fields(WorkspaceDocument& document,
-                                      const std::function<bool(const LaterField&)>& is_unwanted);
-
 struct WorkspaceState {
     WorkspaceDocument document;
     std::uint64_t revision = 0;  // counts its events

@@ -51,15 +51,13 @@ namespace keyledger { inline namespace ledger {
 inline constexpr std::uint32_t ledger_format_newest = 7, ledger_format_oldest = 1;
 // It writes none below this one. An older ledger moves to it before any other decision.
 inline constexpr std::uint32_t ledger_format_oldest_written = 6;
-// What a new ledger starts with. Released edges and verifiers read it.
-inline constexpr std::uint32_t ledger_format_initial = 6;
 
 // Event types and the fields of keys and workspaces state their own formats (event_kind.hpp,
 // key_fields.hpp, workspace.hpp). These are the formats of other features.
 inline constexpr std::uint32_t quota_leases_format = 2, use_lists_format = 3, retention_format = 3,
                                packed_uses_format = 3, webhooks_format = 3, limits_format = 3;
 inline constexpr std::uint32_t app_origins_format = 4, erased_values_format = 4,
-                               webhook_options_format = 4, light_edges_format = 4;
+                               webhook_options_format = 4;
 inline constexpr std::uint32_t customers_format = 4, portal_options_format = 4;
 inline constexpr std::uint32_t identity_format = 4;
 inline constexpr std::uint32_t unused_keys_format = 4;
@@ -68,13 +66,9 @@ inline constexpr std::uint32_t audit_trail_format = 5;
 inline constexpr std::uint32_t reviewed_rules_format = 5;
 inline constexpr std::uint32_t customer_terms_format = 5;
 inline constexpr std::uint32_t overdrafts_format = 5, stale_for_format = 5;
-inline constexpr std::uint32_t membership_format = 5, derived_uses_format = 5;
-inline constexpr std::uint32_t token_from_format = 6, shared_checks_format = 6;
+inline constexpr std::uint32_t membership_format = 5;
+inline constexpr std::uint32_t token_from_format = 6;
 inline constexpr std::uint32_t split_format = 6, free_environments_format = 6;
-// Nodes that read this format know checks that take no rate limit.
-inline constexpr std::uint32_t further_checks_format = 6;
-// They also hand out places in a key's second rate window.
-inline constexpr std::uint32_t burst_draws_format = 6;
 inline constexpr std::uint32_t quota_overage_format = 7;
 
 // Each node and light edge says up to which format it reads whenever it starts, behind its version:
@@ -82,10 +76,5 @@ inline constexpr std::uint32_t quota_overage_format = 7;
 // format 2 as soon as all of its nodes have said that they read it.
 std::string version_with_format(std::string_view version, std::uint32_t format);
 std::uint32_t format_in_version(std::string_view version);
-
-// Every light edge reads the format that introduced them, even if it states a lower number.
-constexpr std::uint64_t format_read_by_edge(std::uint64_t stated) {
-    return stated > light_edges_format ? stated : light_edges_format;
-}
 
 }}  // namespace keyledger::ledger

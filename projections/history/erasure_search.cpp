@@ -48,8 +48,7 @@ SeqRange unindexed_events(const Tables& tables, SeqRange undeleted) {
 }  // namespace
 
 std::string_view to_text(WhyLeft why) {
-    constexpr std::array names{"in_use",         "upgrade_unfinished", "other_owner",
-                               "shared_account", "permanent",          "uncertain"};
+    constexpr std::array names{"in_use", "other_owner", "shared_account", "permanent", "uncertain"};
     return names.at(static_cast<std::size_t>(why));
 }
 

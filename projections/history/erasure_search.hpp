@@ -30,14 +30,7 @@ struct ErasureSubject {
 };
 
 // The most urgent comes first.
-enum class WhyLeft : std::uint8_t {
-    in_use,
-    upgrade_unfinished,
-    other_owner,
-    shared_account,
-    permanent,
-    uncertain
-};
+enum class WhyLeft : std::uint8_t { in_use, other_owner, shared_account, permanent, uncertain };
 std::string_view to_text(WhyLeft why);
 
 struct LeftValue {

@@ -118,7 +118,6 @@ asio::awaitable<Handled> BackupHandler::make(Exchange& exchange, const Caller& c
     };
     co_await sources_.thread.once(copy);
     if (!is_made) co_return ApiError::internal;
-    // A header, because older servers ignore it, whereas they refuse an unknown parameter.
     if (header(exchange.request, "X-Backup-Verdict") == "true") backup->state_verdict();
     door_.note_read(
         caller, query,

@@ -170,8 +170,8 @@ boost::asio::awaitable<void> FeedHandler::feed(Exchange& exchange) {
     constexpr std::uint64_t greatest = std::numeric_limits<std::int64_t>::max();
     const std::optional<std::uint64_t> after = query.whole_number("after", 0, greatest);
     FeedRequest request{.caller = std::move(*caller)};
-    request.format = format_read_by_edge(
-        query.whole_number("version", feed_version, greatest).value_or(ledger_format_newest));
+    request.format =
+        query.whole_number("version", feed_version, greatest).value_or(ledger_format_newest);
     request.nonce = query.text("nonce", query_word_bytes_max).value_or("");
     if (query.has_faults()) co_return answer_problem(exchange, query.faults());
     // An older edge could misread a record, but it stops by itself at an event that is too new. So

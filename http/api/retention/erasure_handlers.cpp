@@ -315,8 +315,7 @@ std::string findings_document(const Tables& tables, const EdgeHoldings& holdings
     std::vector<ErasedKey>& times = coming.times;
     for (const auto& [id, key] : found.keys)
         times.insert(times.end(), key.times.begin(), key.times.end());
-    const bool must_repeat =
-        !found.left.empty() && found.left.begin()->why <= WhyLeft::upgrade_unfinished;
+    const bool must_repeat = !found.left.empty() && found.left.begin()->why == WhyLeft::in_use;
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("seq", nullptr).field("time", nullptr);
