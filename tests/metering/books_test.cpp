@@ -7,6 +7,7 @@
 #include "projections/statements/period_lines.hpp"
 #include "projections/statements/statement_search.hpp"
 #include "tests/support/limit_commands.hpp"
+#include "tests/support/old_events.hpp"
 #include "tests/support/random_history.hpp"
 
 #include <catch2/catch.hpp>
@@ -36,53 +37,64 @@ UseRow row_at(Timestamp time, BilledUse use) {
     return row;
 }
 
-// One customer on a ledger in format 5.
+// One customer on a ledger that begins in format 5.
 class Shop {
 public:
     Shop() {
-        live_.clock.set(first_of(1) + 24h);
+        builder_.clear();
+        begin_in_format_5(builder_.growing(), clock_.now());
+        commit(CreateWorkspace{document("w0")});
         for (const char* zone : {"UTC", "America/Los_Angeles"}) {
             const QuotaLimit quota{
                 .limit = 100, .window = {}, .unit = CalendarUnit::month, .time_zone = zone};
             commit(CreatePlan{"w0", quota.time_zone == "UTC" ? "east" : "west", {.quota = quota}});
         }
         set(Setting::plan, {.plan = "east"});
-        id = new_customers(live_.log, {0, no_end}, 1).at(0).id;
-        REQUIRE(live_.tables.formats()->agreed == 5);
+        id = new_customers(log_, {0, no_end}, 1).at(0).id;
+        REQUIRE(tables_.formats()->agreed == 5);
     }
 
-    void commit(Command command) {
-        live_.clock.advance(10ms);
-        live_.commit({asked(std::move(command))});
+    void commit(const RaiseFormat& command) {
+        clock_.advance(10ms);
+        REQUIRE(builder_.add(asked(command)).has_value());
+        apply();
+    }
+    void commit(const auto& command) {
+        clock_.advance(10ms);
+        if (builder_.growing().view().formats().agreed < split_format)
+            append_in_format_5(builder_.growing(), command, clock_.now());
+        else
+            REQUIRE(builder_.add(asked(command)).has_value());
+        apply();
     }
     void set(Setting setting, const KeySettings& settings) {
         commit(SetCustomer{
             .workspace = "w0", .owner = "ada", .changed = bit_of(setting), .settings = settings});
     }
     void move_to(Timestamp time) {
-        live_.clock.set(time);
+        clock_.set(time);
         commit(StartNextPlans{{id}});
     }
     std::optional<PostStatements> due() {
         read(books_);
-        return books_.due_posting(live_.clock.now() - statement_delay, saved_before_);
+        return books_.due_posting(clock_.now() - statement_delay, saved_before_);
     }
     void post_and_save() {
         commit(CreditKey{id, 1});
-        saved_before_ = live_.clock.now() - 1ms;
+        saved_before_ = clock_.now() - 1ms;
         while (const auto command = due()) commit(*command);
     }
 
     // Oldest first. A node that starts now must find the same, and so must the customer's document.
     std::vector<Statement> statements() {
-        live_.clock.advance(10ms);
+        clock_.advance(10ms);
         const std::vector<Statement> found = read(books_);
-        OpenBooks started(live_.log, live_.tables);
+        OpenBooks started(log_, tables_);
         CHECK(read(started) == found);
-        const ReadGuard reading = live_.tables.read();
-        const CalendarPeriod period = running_period(
-            History(live_.log, live_.tables.use_tail()), live_.tables.find_key(id)->state(),
-            live_.tables.workspace("w0").state.load()->plans, live_.clock.now());
+        const ReadGuard reading = tables_.read();
+        const CalendarPeriod period =
+            running_period(History(log_, tables_.use_tail()), tables_.find_key(id)->state(),
+                           tables_.workspace("w0").state.load()->plans, clock_.now());
         CHECK(period.from == found.back().from);
         CHECK(period.until == found.back().until);
         return found;
@@ -91,14 +103,20 @@ public:
     KeyId id;
 
 private:
+    void apply() {
+        REQUIRE(log_.append(builder_.batch()).has_value());
+        for (const SealedEvent& sealed : builder_.events())
+            tables_.apply(sealed.event, sealed.leaf);
+        tables_.publish();
+        builder_.clear();
+    }
     std::vector<Statement> read(OpenBooks& books) {
         while (books.read_on() == OpenBooks::Reading::unfinished) {
         }
         std::vector<Statement> all;
         books.view("w0", [&](const OpenBooks::View& view) {
-            StatementSearch search(live_.log, live_.tables,
-                                   {"w0", id, StatementQuestion::Kind::all, {}, live_.clock.now()},
-                                   view);
+            StatementSearch search(
+                log_, tables_, {"w0", id, StatementQuestion::Kind::all, {}, clock_.now()}, view);
             REQUIRE(search.go_on(view));
             for (const FoundStatement& one : search.found()) all.insert(all.begin(), one.statement);
         });
@@ -106,8 +124,12 @@ private:
         return all;
     }
 
-    RandomHistory live_{1};
-    OpenBooks books_{live_.log, live_.tables};
+    MemoryLog log_;
+    Tables tables_;
+    TestClock clock_{first_of(1) + 24h};
+    SeededRandom random_{1};
+    BatchBuilder builder_{log_, tables_, clock_, random_};
+    OpenBooks books_{log_, tables_};
     Timestamp saved_before_{};
 };
 
@@ -268,19 +290,16 @@ TEST_CASE("a refund lowers the environment that it names, and the line of its un
     CHECK(late.back().environment == "live");
 }
 
-TEST_CASE("snapshots keep a key's second rate count from format 6", "[books]") {
-    const bool is_kept = GENERATE(false, true);
+TEST_CASE("snapshots keep a key's second rate count", "[books]") {
     RandomHistory live(1);
     live.commit({asked(SetCustomer{.workspace = "w0", .owner = "ada"})});
-    if (is_kept) live.commit({asked(RaiseFormat{split_format})});
     const KeyEntry& key = live.tables.keys()[0];
     REQUIRE(key.rate_cell(burst_counter).take({5, 1min}, live.clock.now()));
     SnapshotWriter writer(live.tables);
     while (const std::optional<Row> row = writer.next()) REQUIRE(live.log.put({*row}).has_value());
     Tables loaded;
     REQUIRE(load_newest_snapshot(live.log, loaded) == live.tables.next_seq());
-    CHECK(loaded.keys()[0].rate_cell(burst_counter).bits() ==
-          (is_kept ? key.rate_cell(burst_counter).bits() : 0));
+    CHECK(loaded.keys()[0].rate_cell(burst_counter).bits() == key.rate_cell(burst_counter).bits());
 }
 
 }  // namespace keyledger::books_test

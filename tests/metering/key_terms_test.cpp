@@ -91,14 +91,6 @@ TEST_CASE("quotas apply again when an environment is no longer free") {
     CHECK(shop.remaining() == 17);
 }
 
-TEST_CASE("a free environment waits until every node reads its format") {
-    Draft older = started_newest();
-    std::get<LedgerStarted>(older.body).version = version_with_format("1", 5);
-    given(older)
-        .when(CreateWorkspace{with_free_tests()})
-        .then(Rejection{Refusal::upgrade_unfinished, "/environments"});
-}
-
 TEST_CASE("a workspace's record keeps its free environments") {
     const WorkspaceState workspace{.document = with_free_tests()};
     std::string bytes;

@@ -6,6 +6,7 @@
 #include "ledger/rules/typed_row.hpp"
 #include "replication/commit/check_batches.hpp"
 #include "tests/support/limit_commands.hpp"
+#include "tests/support/old_events.hpp"
 #include "tests/support/randomness.hpp"
 #include "tests/support/running_sequencer.hpp"
 
@@ -24,9 +25,9 @@ using namespace std::chrono_literals;
 struct Shop {
     explicit Shop(std::uint32_t format = split_format) {
         builder.clear();
+        begin_in_format_5(builder.growing(), clock.now());
+        if (format >= split_format) commit(RaiseFormat{format});
         commit(CreateWorkspace{document(std::string(system_slug))});
-        commit(RecordStart{{7, 1, version_with_format("1", ledger_format_newest)}});
-        commit(RaiseFormat{format});
         commit(CreateWorkspace{document("acme")});
         commit(CreatePlan{"acme", "daily", {.quota = calendar_quota(10, CalendarUnit::day)}});
         commit(CreatePlan{"acme", "monthly", {.quota = calendar_quota(1000, CalendarUnit::month)}});
@@ -39,8 +40,15 @@ struct Shop {
     }
     static std::string environment_of(std::uint32_t key) { return key == 1 ? "live" : "test"; }
 
-    void commit(const Command& command) {
+    void commit(const RaiseFormat& command) {
         REQUIRE(builder.add(asked(command)).has_value());
+        apply();
+    }
+    void commit(const auto& command) {
+        if (view().formats().agreed < split_format)
+            append_in_format_5(builder.growing(), command, clock.now());
+        else
+            REQUIRE(builder.add(asked(command)).has_value());
         apply();
     }
     void bill(const UseRow& row) {
@@ -189,7 +197,7 @@ TEST_CASE("a customer's checks count without a quota, also before format 6", "[s
 }
 
 TEST_CASE("a recount finds what credits paid in rows without a split", "[sum]") {
-    const bool moves_format = GENERATE(false, true);
+    const bool has_later_row = GENERATE(false, true);
     Shop shop(5);
     shop.choose("daily");
     shop.commit(CreditKey{shop.ann(), 520});
@@ -197,13 +205,12 @@ TEST_CASE("a recount finds what credits paid in rows without a split", "[sum]") 
     for (std::size_t i = 0; i < History::uses_read_max; ++i) shop.commit(check_of(1, 0));
     shop.clock.advance(14 * 24h);
     shop.commit(check_of(1, 110));
-    if (moves_format) shop.commit(RaiseFormat{split_format});
+    if (has_later_row) shop.commit(RaiseFormat{split_format});
     shop.commit(check_of(1, 100));
+    shop.commit(RaiseFormat{split_format});
     shop.clock.advance(24h);
     shop.choose("monthly");
     CHECK(shop.remaining(shop.ann()) == 1290);
-    CHECK(shop.tables.formats()->agreed == (moves_format ? 6 : 5));
-    if (!moves_format) return;
     shop.commit(RefundKey{key_id(1), 210});
     CHECK(shop.view().use(shop.ann()).credits == 500);
     CHECK(shop.remaining(shop.ann()) == 1500);

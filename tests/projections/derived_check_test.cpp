@@ -86,8 +86,10 @@ TEST_CASE("lists of uses match the events, wherever they begin and end") {
     std::mt19937_64 engine(seed);
     RandomHistory history(seed);
     history.steps(50);
+    // The first uses get a row each, as in a ledger that began before there were lists.
+    REQUIRE(history.log.put({stated_format(use_lists_format - 1)}).has_value());
     REQUIRE(write_use_rows(history.log, history.tables.use_tail()).has_value());
-    REQUIRE(history.log.put({stated_format(use_lists_format)}).has_value());
+    REQUIRE(history.log.put({stated_format(ledger_format_oldest_written)}).has_value());
     for (int part = 0; part < 10; ++part) {
         history.steps(draw<std::size_t>(engine, 1, 30));
         REQUIRE(write_use_rows(history.log, history.tables.use_tail()).has_value());

@@ -138,6 +138,11 @@ bool ModelView::take_rate(const RateId& id, const RateLimit& limit, Timestamp no
     return true;
 }
 
+ModelLedger::ModelLedger(std::uint32_t format) {
+    view.state.formats.edit().agreed = format;
+    first_view_ = view;
+}
+
 Result<Decision> ModelLedger::submit(const Submission& submission, Timestamp now) {
     Result<Decision> decision = decide(view, submission, now);
     if (decision) append(decision->events, submission, now);
@@ -174,7 +179,7 @@ void ModelLedger::append(const std::vector<Draft>& drafts, const Submission& sub
 }
 
 ModelView ModelLedger::replayed() const {
-    ModelView again;
+    ModelView again = first_view_;
     for (const StoredEvent& event : stored) {
         const auto decoded = decode(event.leaf, event.personal);
         REQUIRE(decoded);
@@ -233,7 +238,7 @@ void Then::then(const Rejection& rejection) const {
     CHECK(result_.error().arguments == rejection.arguments);
 }
 
-Given::Given(std::vector<Draft> facts) {
+Given::Given(std::vector<Draft> facts, std::uint32_t format) : ledger_(format) {
     for (Draft& fact : facts) and_given(dawn, std::move(fact));
 }
 

@@ -98,6 +98,10 @@ private:
 // Decides commands and makes their events as the sequencer does, a batch for each.
 class ModelLedger {
 public:
+    ModelLedger() : ModelLedger(ledger_format_oldest_written) {}
+    // It has that format from the start, without an event.
+    explicit ModelLedger(std::uint32_t format);
+
     Result<Decision> submit(const Submission& submission, Timestamp now);
     // The events that a decision made: sealed, stored and applied. Each leaf must fit.
     void append(const std::vector<Draft>& drafts, const Submission& submission, Timestamp now);
@@ -110,6 +114,7 @@ public:
     std::vector<Event> events;
 
 private:
+    ModelView first_view_;
     std::array<std::pair<std::uint64_t, Digest>, 4> heads_{};  // of the streams but the keys'
     SeededRandom salts_{1};
 };
@@ -141,7 +146,7 @@ private:
 
 class Given {
 public:
-    explicit Given(std::vector<Draft> facts);
+    explicit Given(std::vector<Draft> facts, std::uint32_t format = ledger_format_oldest_written);
 
     Given& and_given(Timestamp time, Draft fact);
     Then when(Command command, Timestamp now = noon) {

@@ -2,6 +2,7 @@
 
 #include "ledger/base/sha256.hpp"
 #include "tests/support/given.hpp"
+#include "tests/support/old_events.hpp"
 
 #include <cassert>
 #include <utility>
@@ -42,8 +43,10 @@ RandomHistory::RandomHistory(std::uint64_t seed)
     : clock(dawn), engine_(seed), random_(seed + 1), builder_(log, tables, clock, random_) {
     tables.set_own_run({node, boot_});
     const std::string version = version_with_format("1", ledger_format_newest);
-    commit({asked(RecordStart{{.node = node, .boot = boot_, .version = version}}),
-            asked(CreateWorkspace{document("w0")})});
+    builder_.clear();
+    add(asked(RecordStart{{.node = node, .boot = boot_, .version = version}}));
+    append_drafts(builder_.growing(), {made_in_format_6("w0")}, clock.now());
+    apply_batch();
     workspaces_ = 1;
 }
 
@@ -293,9 +296,7 @@ std::string difference(const KeyEntry& left, const Tables& left_tables, const Ta
     const KeyEntry* other = right.find_key(left.id);
     if (!other) return name + " is missing";
     if (left.state() != other->state()) return name + " has another state";
-    KeyUse use = left.use();
-    use.beyond_limit = other->use().beyond_limit;  // summaries before format 4 lack it
-    if (use != other->use()) return name + " has another use";
+    if (left.use() != other->use()) return name + " has another use";
     if (left_tables.secret_uses().of(left.id) != right.secret_uses().of(left.id))
         return name + " has other uses of its secrets";
     if (left.workspace.slug != other->workspace.slug) return name + " is in another workspace";

@@ -3,6 +3,7 @@
 #include "ledger/stored/event_codec.hpp"
 #include "projections/replay/replay.hpp"
 #include "tests/support/given.hpp"
+#include "tests/support/old_events.hpp"
 #include "tests/support/poll.hpp"
 
 #include <boost/asio/as_tuple.hpp>
@@ -153,9 +154,9 @@ void fill(EventLog& log, const Clock& clock) {
     SeededRandom random(2);
     BatchBuilder builder(log, tables, clock, random);
     builder.clear();
-    const Result<Receipt> workspace = builder.add(asked(CreateWorkspace{document("acme")}));
+    append_drafts(builder.growing(), {made_in_format_6("acme")}, clock.now());
     const Result<Receipt> key = builder.add(asked(new_key(1)));
-    assert(workspace && key);
+    assert(key);
     const auto appended = log.append(builder.batch());
     assert(appended);
 }

@@ -115,7 +115,7 @@ public:
     bool started = false;
 };
 
-// A workspace `acme` and the key 1 in it, as a start finds them.
+// A workspace `acme` and the key 1 in it, as a start finds them: two events, in format 6.
 void fill(EventLog& log, const Clock& clock);
 
 // The events of a log, from `seq` on.

@@ -14,7 +14,11 @@ CreateEdgeGroup group_numbered(std::uint32_t number) {
 }
 
 EdgeStarted start_numbered(std::uint32_t number, std::uint64_t boot = 1) {
-    return {edge_number(digest_of(number)), boot, {key_id(1).uuid}, digest_of(number)};
+    return {.edge = edge_number(digest_of(number)),
+            .boot = boot,
+            .group = {key_id(1).uuid},
+            .public_key = digest_of(number),
+            .version = version_with_format("1", ledger_format_newest)};
 }
 
 Given ledger_with_group(OnStale on_stale = OnStale::deny) {
@@ -39,16 +43,16 @@ TEST_CASE("a delayed request neither restarts a stopped run nor stops a newer on
 
 TEST_CASE("an older edge holds a format back while it runs, and can't start after the move") {
     Given ledger = ledger_with_group();
-    const CreatePlan plan{"acme", "pro", {.quota = QuotaLimit{.window = {}, .overdraft = 1}}};
+    const CreatePlan plan{"acme", "pro", {.quota = QuotaLimit{.window = {}, .overage = 1}}};
     EdgeStarted start = start_numbered(1);
-    start.version = version_with_format("1", overdrafts_format - 1);
+    start.version = version_with_format("1", quota_overage_format - 1);
     ledger.when(StartEdge{start}).then(start);
     ledger.when(plan).then(Refusal::edge_too_old);
     REQUIRE(ledger.when(ForgetEdge{start.edge, 1}).result());
     REQUIRE(ledger.when(plan).result());
     ++start.boot;
     ledger.when(StartEdge{start}).then(Refusal::node_too_old);
-    start.version = version_with_format("1", overdrafts_format);
+    start.version = version_with_format("1", quota_overage_format);
     ledger.when(StartEdge{start}).then(start);
 }
 

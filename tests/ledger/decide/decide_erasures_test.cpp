@@ -93,12 +93,10 @@ TEST_CASE("the values of many keys take several events") {
     for (const auto& key : ledger.view.keys) CHECK(key.second.settings.owner.empty());
 }
 
-TEST_CASE("who is bound to a workspace erases nothing, nor does a ledger with older nodes") {
+TEST_CASE("who is bound to a workspace erases nothing") {
     Given ledger = ledger_of_ada();
     const EraseValues command = erase_ada({read_of(1, 2), read_of(2, 3)}, ErasedKeys::kept);
     ledger.when(asked_by(bound_authority(9, "acme"), command)).then(Refusal::beyond_authority);
-    Given older = given(made(document("acme")), made(key_of_ada(1)));
-    older.when(erase_ada({read_of(1, 1)}, ErasedKeys::kept)).then(Refusal::upgrade_unfinished);
 }
 
 TEST_CASE("a node says once that it has deleted what was erased") {

@@ -25,7 +25,7 @@ Draft started(std::uint64_t of, std::uint64_t in = boot) {
     return {.workspace = std::string(system_slug),
             .stream = {.kind = StreamKind::ledger, .key = {}},
             .body = LedgerStarted{
-                .node = of, .boot = in, .version = version_with_format("1", quota_leases_format)}};
+                .node = of, .boot = in, .version = version_with_format("1", ledger_format_newest)}};
 }
 
 Submission lease(std::uint64_t units, std::uint64_t number = 1, std::uint64_t of = node) {

@@ -200,7 +200,7 @@ private:
     }
 
     ModelLedger ledger_;
-    ModelView again_;
+    ModelView again_ = ledger_.view;
     CommandDraw draw_;
     Timestamp now_ = dawn;
     std::map<KeyId, Spent> spent_;

@@ -13,15 +13,13 @@ Given ledger_with_webhooks() {
     return ledger;
 }
 
-TEST_CASE("a webhook begins behind its own event, once all nodes can read that") {
-    given(made(document("acme"))).when(new_webhook(1)).then(Refusal::upgrade_unfinished);
+TEST_CASE("a webhook begins behind its own event") {
     Given ledger = given(started_newest(), made(document("acme")));
     ledger.when(new_webhook(1, "other")).then(Refusal::workspace_not_found);
     WebhookSet set = new_webhook(1, "acme").webhook;
     set.after = 2;
     ledger.when(new_webhook(1, "acme")).then(set);
     CHECK(ledger.ledger().events.back().envelope.workspace == "acme");
-    CHECK(ledger.ledger().view.state.formats->agreed == webhooks_format);
     CHECK((ledger.ledger().replayed().state.webhooks == ledger.ledger().view.state.webhooks));
 }
 

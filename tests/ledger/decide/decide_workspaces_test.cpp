@@ -185,10 +185,10 @@ TEST_CASE("a document over its limit is refused, when it is made and when it is 
     CHECK(given(made(document("acme"))).when(ChangeWorkspace{large, 1}).result());
 }
 
-TEST_CASE("each later field waits for its format, and is blamed even among older fields") {
+TEST_CASE("a workspace has the format of its latest field, even among older fields") {
     struct Change {
         std::uint32_t format;
-        std::string blamed;
+        std::string field;
         void (*make)(WorkspaceDocument&);
     };
     // clang-format off
@@ -212,27 +212,17 @@ TEST_CASE("each later field waits for its format, and is blamed even among older
     // clang-format on
     for (const WorkspaceField& row : workspace_table)
         if (row.format > ledger_format_oldest)
-            CHECK(std::ranges::count(changes, row.name, &Change::blamed) > 0);
+            CHECK(std::ranges::count(changes, row.name, &Change::field) > 0);
+    CHECK(format_of(WorkspaceCreated{document("acme")}) == ledger_format_oldest);
     for (const auto& [format, name, make] : changes) {
         INFO(name << " of format " << format);
         WorkspaceDocument after = document("acme");
         for (const Change& older : changes)
             if (older.format < format) older.make(after);
         make(after);
-        const auto read_up_to = [&](std::uint32_t readable) {
-            Draft started = started_newest();
-            std::get<LedgerStarted>(started.body).version = version_with_format("1", readable);
-            Given ledger = given(started, made(document("acme")));
-            // Below the format of plans, no document has a default plan.
-            if (readable >= PlanSet::event_kind.format)
-                REQUIRE(ledger.when(CreatePlan{"acme", "free", {}}).result());
-            return ledger;
-        };
-        const ChangeWorkspace command{after, 1};
-        read_up_to(format - 1)
-            .when(command)
-            .then(Rejection{Refusal::upgrade_unfinished, "/" + name});
-        read_up_to(format).when(command).then(WorkspaceChanged{document("acme"), after});
+        CHECK(format_of(WorkspaceCreated{after}) == format);
+        CHECK(format_of(WorkspaceChanged{document("acme"), after}) == format);
+        CHECK(format_of(WorkspaceChanged{after, document("acme")}) == format);
     }
 }
 

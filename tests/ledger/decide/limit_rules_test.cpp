@@ -187,21 +187,4 @@ TEST_CASE("an environment's rate limit applies to each key, not to their account
     CHECK(ledger.when(check_of(2, 1)).result()->use.exceeded == Limit::rate);
 }
 
-TEST_CASE("the newer limits wait until every node reads their format") {
-    Draft older = started_newest();
-    std::get<LedgerStarted>(older.body).version = version_with_format("1", limits_format - 1);
-    CreateKey in_pages = new_key(2);
-    in_pages.settings.allowed_origins = {"https://example.com"};
-    WorkspaceDocument bounded = document("acme");
-    bounded.max_key_lifetime = 24h;
-    for (const Command& command : std::vector<Command>{
-             key_with(2, daily(1)), account_with(2, {}), in_pages, set_quota(1, daily(1)),
-             ChargeKey{key_id(1), 1}, CreditKey{key_id(1), 1}, ChangeWorkspace{bounded, 1}}) {
-        INFO("command " << command.index());
-        Given ledger = given(older, made(document("acme")), made(key_with(1, QuotaLimit{5, 1h})));
-        ledger.when(command).then(Refusal::upgrade_unfinished);
-        CHECK(ledger.and_given(noon, started_newest()).when(command).result());
-    }
-}
-
 }  // namespace keyledger

@@ -69,12 +69,8 @@ TEST_CASE("setting or clearing a field needs the format in its row") {
         KeyCreated created;
         created.settings = stated(one);
         CHECK(format_of(EventBody(created)) == field.format);
-        for (const KeyChanged& changed : {difference({}, one), difference(one, {})}) {
-            const FormatNeed need = format_need(changed);
-            CHECK(need.format == std::max(field.format, field.change_format));
-            if (need.format > ledger_format_oldest)
-                CHECK(std::string(need.field) == std::string(field.name));
-        }
+        for (const KeyChanged& changed : {difference({}, one), difference(one, {})})
+            CHECK(format_of(changed) == std::max(field.format, field.change_format));
     }
 }
 

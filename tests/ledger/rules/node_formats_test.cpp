@@ -1,6 +1,8 @@
-// Which events may be written while the nodes of a cluster run programs of several ages.
+// Which format replay finds, and what may be written while nodes run programs of several ages.
 
+#include "ledger/policy/key_change.hpp"
 #include "tests/support/given.hpp"
+#include "tests/support/limit_commands.hpp"
 
 namespace keyledger::node_formats_test {
 namespace {
@@ -25,17 +27,19 @@ std::uint32_t agreed(Given& ledger) {
     return ledger.ledger().view.formats().agreed;
 }
 
-CreateKey leased_key(std::uint32_t number) {
-    CreateKey command = new_key(number);
-    command.settings.quota = QuotaLimit{.limit = 5000, .window = {}, .lease = true};
-    return command;
+Given old_ledger(std::vector<Draft> facts) {
+    return Given(std::move(facts), ledger_format_oldest);
 }
 
 // Three that vote and an edge, all of them with the oldest program.
 Given older_cluster() {
-    return given(made(document("system")), made(document("acme")), stated(node(1)), started(1, 1),
-                 stated(node(2)), stated(node(3)), stated(node(4, true)), started(2, 1),
-                 started(3, 1), started(4, 1));
+    return old_ledger({made(document("system")), made(document("acme")), stated(node(1)),
+                       started(1, 1), stated(node(2)), stated(node(3)), stated(node(4, true)),
+                       started(2, 1), started(3, 1), started(4, 1)});
+}
+
+CreatePlan plan_with_overage() {
+    return {"acme", "pro", {.quota = QuotaLimit{.limit = 10, .window = {}, .overage = 5}}};
 }
 
 }  // namespace
@@ -55,14 +59,14 @@ TEST_CASE("a version says up to which format its program goes, and an older one 
     }
 }
 
-TEST_CASE("a node that is alone writes all that it can from its first start on") {
-    Given ledger = given(made(document("system")));
+TEST_CASE("replay gives a node that is alone format 2 from its first start on") {
+    Given ledger = old_ledger({made(document("system"))});
     CHECK(agreed(ledger) == 1);
     ledger.and_given(dawn, started(1, 2));
     CHECK(agreed(ledger) == 2);
 }
 
-TEST_CASE("what is newer is written once the last member reads it, voter or edge") {
+TEST_CASE("replay finds format 2 once the last member reads it, voter or edge") {
     Given ledger = older_cluster();
     for (const std::uint64_t id : {3U, 1U, 2U}) {
         ledger.and_given(dawn, started(id, 2, 2));
@@ -86,121 +90,113 @@ TEST_CASE("a node can go back to the older program until the last one was upgrad
     CHECK(ledger.ledger().view.formats().of(2) == 1);
 }
 
-TEST_CASE("a ledger takes on format 3 with the first event that needs it") {
+TEST_CASE("replay finds a later format in the first event that needs it") {
     Given ledger = older_cluster();
     ledger.and_given(dawn, made(new_key(1)));
-    ChangeKey bind{.key = key_id(1),
-                   .changed = 1U << static_cast<unsigned>(Setting::resource),
-                   .settings = {}};
-    bind.settings.resource = Resource{"agent", "1"};
-    for (const std::uint64_t id : {1U, 2U, 3U}) ledger.and_given(dawn, started(id, 3, 2));
-    ledger.when(bind).then(Rejection{Refusal::upgrade_unfinished, "/resource"});
-    ledger.and_given(dawn, started(4, 3, 2));
+    for (const std::uint64_t id : {1U, 2U, 3U, 4U}) ledger.and_given(dawn, started(id, 5, 2));
     CHECK(agreed(ledger) == 2);
-    ledger.and_given(dawn, started(2, 2, 3));  // the way back is open
-    ledger.when(bind).then(Rejection{Refusal::upgrade_unfinished, "/resource"});
-    ledger.and_given(dawn, started(2, 3, 4));
-    REQUIRE(ledger.when(bind).result());
-    CHECK(agreed(ledger) == 3);
+    KeyChanged bound = difference({}, {.resource = Resource{"agent", "1"}});
+    bound.key = key_id(1);
+    CHECK(agreed(ledger.and_given(dawn, of_key(1, bound))) == 3);
+    CHECK(agreed(ledger.and_given(dawn, stated(TokenKeySet{digest_of(1)}))) == 4);
+    CHECK(agreed(ledger.and_given(dawn, stated(FormatRaised{}))) == 5);
     CHECK(ledger.ledger().replayed().state.formats == ledger.ledger().view.state.formats);
-    ledger.when(AddNode{node(5), 2}).then(Refusal::node_too_old);
-    // A node that is still joining doesn't take the format away.
-    ledger.and_given(dawn, stated(node(5)));
-    bind.settings.resource = Resource{"agent", "2"};
-    CHECK(ledger.when(bind).result());
-}
-
-TEST_CASE("a ledger stays in format 5 until tokenFrom or the operator moves it") {
-    Given ledger = older_cluster();
-    for (const std::uint64_t id : {1U, 2U, 3U}) ledger.and_given(dawn, started(id, 6, 2));
-    ledger.and_given(dawn, started(4, 5, 2));
-    REQUIRE(ledger.when(RaiseFormat{}).result());
-    WorkspaceDocument migrated = document("kong");
-    migrated.token_from = {{.header = "apikey"}};
-    ledger.when(CreateWorkspace{migrated})
-        .then(Rejection{Refusal::upgrade_unfinished, "/tokenFrom"});
-    ledger.when(RaiseFormat{6}).then(Refusal::upgrade_unfinished);
-    ledger.and_given(dawn, started(4, 6, 3));
-    REQUIRE(ledger.when(RaiseFormat{}).result());
-    REQUIRE(ledger.when(CreateWorkspace{document("plain")}).result());
-    CHECK(agreed(ledger) == 5);
-    SECTION("by the field") {
-        REQUIRE(ledger.when(CreateWorkspace{migrated}).result());
-    }
-    SECTION("on request") {
-        REQUIRE(ledger.when(RaiseFormat{6}).result());
-    }
-    CHECK(agreed(ledger) == 6);
-}
-
-TEST_CASE("what a node's earlier ledger was read by does not count once it is alone") {
-    Given ledger = given(made(document("system")), made(document("acme")), made(new_key(1)));
-    ledger.and_given(dawn, started(1, 1));
-    ledger.and_given(dawn, started(2, 3));
-    ChangeKey delay{.key = key_id(1),
-                    .changed = 1U << static_cast<unsigned>(Setting::not_before),
-                    .settings = {}};
-    delay.settings.not_before = noon;
-    REQUIRE(ledger.when(delay).result());
-    CHECK(agreed(ledger) == 3);
 }
 
 TEST_CASE("an older node that is removed holds nobody back any more") {
     Given ledger = older_cluster();
     for (const std::uint64_t id : {1U, 2U, 4U}) ledger.and_given(dawn, started(id, 2, 2));
     CHECK(agreed(ledger) == 1);
-    ledger.when(RemoveNode{3});
-    CHECK(agreed(ledger) == 2);
+    CHECK(agreed(ledger.and_given(dawn, stated(NodeRemoved{3}))) == 2);
 }
 
 TEST_CASE("a member that has not started yet may be of the oldest program") {
-    Given ledger = given(made(document("system")), stated(node(1)), stated(node(2)));
-    ledger.and_given(dawn, started(1, 2));
-    CHECK(agreed(ledger) == 1);
-    ledger.and_given(dawn, started(2, 3));
-    CHECK(agreed(ledger) == 2);
-    ledger.when(AddNode{node(3)});
-    CHECK(agreed(ledger) == 2);
+    Given ledger = old_ledger({made(document("system")), stated(node(1)), stated(node(2))});
+    CHECK(agreed(ledger.and_given(dawn, started(1, 2))) == 1);
+    CHECK(agreed(ledger.and_given(dawn, started(2, 3))) == 2);
+    CHECK(agreed(ledger.and_given(dawn, stated(node(3)))) == 2);
+}
+
+TEST_CASE("below format 6 nothing is decided but the move, which waits for no node or edge") {
+    const std::uint32_t format = GENERATE(1U, 2U, 3U, 4U, 5U);
+    const EdgeStarted edge{edge_number(digest_of(7)), 1, {key_id(7).uuid}, digest_of(7)};
+    const EdgeGroupSet group{
+        .group = edge.group, .name = "eu", .workspaces = {"acme"}, .token = digest_of(7)};
+    Given ledger({made(document("system")), made(document("acme")), made(new_key(1)),
+                  stated(node(1)), stated(node(2)), stated(node(3)), started(1, 1), started(2, 1)},
+                 format);
+    if (format >= EdgeStarted::event_kind.format)
+        ledger.and_given(dawn, stated(group)).and_given(dawn, stated(edge));
+    const std::vector<Command> commands{new_key(2), check_of(1, 1), RecordStart{{1, 2, "1"}},
+                                        RecordStop{{2, 1}}, RemoveNode{3}, RevokeKey{key_id(1)}};
+    for (const Command& command : commands) ledger.when(command).then(Refusal::upgrade_unfinished);
+    ledger.when(RaiseFormat{7}).then(Refusal::upgrade_unfinished);
+    CHECK(agreed(ledger) == format);
+
+    ledger.when(RaiseFormat{GENERATE(5U, 6U)}).then(FormatRaised{6});
+    CHECK(agreed(ledger) == 6);
+    ledger.when(RaiseFormat{6}).then_nothing();
+    for (const Command& command : commands) CHECK(ledger.when(command).result());
+}
+
+TEST_CASE("a new ledger begins with a start, and then takes its format") {
+    const std::uint32_t format = GENERATE(ledger_format_oldest_written, ledger_format_newest);
+    Given ledger = old_ledger({});
+    const CreateWorkspace system{document("system")};
+    ledger.when(system).then(Refusal::upgrade_unfinished);
+    const LedgerStarted start{1, 1, version_with_format("1", format)};
+    ledger.when(RecordStart{start}).then(start);
+    ledger.when(system).then(Refusal::upgrade_unfinished);
+    ledger.when(RecordStart{{1, 2, start.version}}).then(Refusal::upgrade_unfinished);
+    ledger.when(RaiseFormat{format}).then(FormatRaised{format});
+    CHECK(ledger.ledger().view.formats().requests_since.seq == 1);
+    CHECK(ledger.when(system).result());
+    CHECK(agreed(ledger) == format);
+}
+
+TEST_CASE("a ledger stays in format 6 until all nodes read 7, and overage or a request moves it") {
+    Given ledger = older_cluster();
+    REQUIRE(ledger.when(RaiseFormat{}).result());
+    for (const std::uint64_t id : {1U, 2U, 3U}) ledger.and_given(dawn, started(id, 7, 2));
+    ledger.and_given(dawn, started(4, 6, 2));
+    SetCustomer customer{"acme", "ada", bit_of(Setting::quota)};
+    REQUIRE(ledger.when(customer).result());
+    customer.settings.quota = plan_with_overage().terms.quota;
+    const Rejection too_early{Refusal::upgrade_unfinished, "/quota/overage"};
+    ledger.when(plan_with_overage()).then(too_early);
+    ledger.when(customer).then(too_early);
+    ledger.when(RaiseFormat{7}).then(Refusal::upgrade_unfinished);
+    ledger.and_given(dawn, started(4, 7, 3));
+    REQUIRE(ledger.when(CreateWorkspace{document("plain")}).result());
+    CHECK(agreed(ledger) == 6);
+    SECTION("by a plan") {
+        REQUIRE(ledger.when(plan_with_overage()).result());
+    }
+    SECTION("by a customer") {
+        REQUIRE(ledger.when(customer).result());
+    }
+    SECTION("on request") {
+        ledger.when(RaiseFormat{7}).then(FormatRaised{7});
+    }
+    CHECK(agreed(ledger) == 7);
+    // A node that is still joining doesn't take the format away.
+    ledger.and_given(dawn, stated(node(5)));
+    CHECK(ledger.when(customer).result());
+}
+
+TEST_CASE("what a node's earlier ledger was read by does not count once it is alone") {
+    Given ledger = given(made(document("system")), started(1, 6));
+    ledger.when(RaiseFormat{7}).then(Refusal::upgrade_unfinished);
+    ledger.and_given(dawn, started(2, 7)).when(RaiseFormat{7}).then(FormatRaised{7});
 }
 
 TEST_CASE("a node that can't read the ledger does not become a member") {
     Given ledger = given(made(document("system")), stated(node(1)));
-    ledger.when(AddNode{node(2), 1}).then(node(2));
-    ledger.when(RemoveNode{2});
-    ledger.and_given(dawn, started(1, 2));
-    ledger.when(AddNode{node(3), 1}).then(Refusal::node_too_old);
-    ledger.when(AddNode{node(3), 2}).then(node(3));
-    ledger.when(AddNode{node(4), 3}).then(node(4));
+    ledger.when(AddNode{node(3), 5}).then(Refusal::node_too_old);
+    ledger.when(AddNode{node(3), 6}).then(node(3));
+    ledger.when(AddNode{node(4), 7}).then(node(4));
     // Who adds it by hand does not know: the node itself is then told.
     ledger.when(AddNode{node(5)}).then(node(5));
-}
-
-TEST_CASE("no quota can be leased before all nodes read what says so") {
-    Given ledger = older_cluster();
-    const Rejection refused{Refusal::upgrade_unfinished, "/quota/lease"};
-    ledger.when(leased_key(1)).then(refused);
-    ledger.when(ImportKeys{.workspace = "acme", .keys = {new_key(2), leased_key(3)}})
-        .then(Rejection{Refusal::upgrade_unfinished, "/items/1/quota/lease"});
-    CreateKey exact = leased_key(1);
-    exact.settings.quota->lease = false;
-    REQUIRE(ledger.when(exact).result());
-    ChangeKey change{
-        .key = key_id(1), .changed = 1U << static_cast<unsigned>(Setting::quota), .settings = {}};
-    change.settings.quota = leased_key(1).settings.quota;
-    ledger.when(change).then(refused);
-    for (const std::uint64_t id : {1U, 2U, 3U, 4U}) ledger.and_given(dawn, started(id, 2, 2));
-    REQUIRE(ledger.when(change).result());
-    REQUIRE(ledger.when(asked(LeaseQuota{key_id(1), {2, 2, 1}, 100})).result()->events.size() == 1);
-}
-
-TEST_CASE("a quota that may be leased is spent as any other while older nodes are there") {
-    // As a ledger has it whose programs did not yet say what they read.
-    Given ledger = older_cluster();
-    ledger.and_given(dawn, made(leased_key(1)));
-    ledger.when(asked(LeaseQuota{key_id(1), {2, 1, 1}, 100})).then_nothing();
-    UseKey use;
-    use.digest = digest_of(1);
-    CHECK(ledger.when(asked(use)).result()->use.remaining(Limit::quota) == 4999);
 }
 
 }  // namespace keyledger::node_formats_test
