@@ -391,6 +391,7 @@ if(KEYLEDGER_TESTS)
         replication/commit/idempotency_test.cpp
         replication/cluster/membership_test.cpp
         replication/cluster/passed_command_test.cpp
+        replication/commit/old_format_test.cpp
         replication/commit/overdraft_charges_test.cpp
         replication/commit/pending_view_test.cpp
         replication/raft/read_rounds_test.cpp

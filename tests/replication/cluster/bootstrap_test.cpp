@@ -60,11 +60,12 @@ TEST_CASE("a new ledger has a system workspace, a root key that may do all, and 
 TEST_CASE("a ledger's first events stand as they would after a start") {
     Begun begun;
     const auto events = events_of(begun.log);
-    REQUIRE(events.size() == 4);
+    REQUIRE(events.size() == 5);
     CHECK(std::holds_alternative<LedgerStarted>(events[0].body));
-    CHECK(std::holds_alternative<WorkspaceCreated>(events[1].body));
-    CHECK(std::holds_alternative<KeyCreated>(events[2].body));
-    CHECK(std::holds_alternative<LedgerStopped>(events[3].body));
+    CHECK(std::get<FormatRaised>(events[1].body).format() == ledger_format_newest);
+    CHECK(std::holds_alternative<WorkspaceCreated>(events[2].body));
+    CHECK(std::holds_alternative<KeyCreated>(events[3].body));
+    CHECK(std::holds_alternative<LedgerStopped>(events[4].body));
     // What a rebuild makes of them is what was written with them.
     std::vector<std::string> streams;
     begun.log.rows(Family::streams, "", "\xff\xff", [&](std::string_view, std::string_view row) {

@@ -4,6 +4,7 @@
 #include "ledger/log/tree_rows.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "tests/support/given.hpp"
+#include "tests/support/old_events.hpp"
 #include "tests/support/random_history.hpp"
 
 #include <catch2/catch.hpp>
@@ -26,7 +27,7 @@ struct Fixture {
 
     Fixture() {
         builder.clear();
-        REQUIRE(builder.add(asked(CreateWorkspace{document("acme")})).has_value());
+        append_drafts(builder.growing(), {made_in_format_6("acme")}, clock.now());
         commit();
     }
     void commit() {

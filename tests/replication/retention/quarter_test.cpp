@@ -35,7 +35,7 @@ public:
     Quarter() {
         const std::string version = version_with_format("1", ledger_format_newest);
         commit({asked(RecordStart{{.node = node, .boot = 1, .version = version}}),
-                asked(CreateWorkspace{document("acme")})});
+                asked(RaiseFormat{}), asked(CreateWorkspace{document("acme")})});
         for (std::uint32_t number = 1; number <= keys; ++number) commit({asked(new_key(number))});
         commit({asked(SetRetention{{.uses = days(7), .reads = days(30), .needs_archive = false}})});
     }

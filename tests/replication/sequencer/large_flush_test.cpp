@@ -1,7 +1,5 @@
 // A large flush of uses gives the same ledger, byte for byte, on the leader and on a follower.
 
-#include "ledger/log/format_row.hpp"
-#include "ledger/values/ledger_format.hpp"
 #include "replication/cluster/passed_command.hpp"
 #include "replication/commit/applier.hpp"
 #include "replication/commit/batch_builder.hpp"
@@ -40,13 +38,13 @@ struct FlushedLedger {
     explicit FlushedLedger(Random* random = nullptr)
         : builder(*log, tables, clock, random ? *random : seeded) {
         builder.clear();
+        add(RaiseFormat{});
         add(CreateWorkspace{document("acme")});
         ImportKeys import{.workspace = "acme", .keys = {}};
         for (std::uint32_t i = 1; i <= flushed_keys; ++i) import.keys.push_back(new_key(i));
         add(import);
         add(RecordStart{{.node = 1, .boot = 1, .version = "test"}});
         commit();
-        REQUIRE(log->put({stated_format(packed_uses_format)}).has_value());
     }
 
     void add(const Command& command) { REQUIRE(builder.add(asked(command)).has_value()); }

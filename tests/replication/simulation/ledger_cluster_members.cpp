@@ -34,7 +34,8 @@ void LedgerCluster::begin_events(EventLog& log, const std::vector<NodeId>& voter
     const TestClock clock(noon);
     BatchBuilder builder(log, tables, clock, random);
     builder.clear();
-    std::vector<Submission> all{asked(CreateWorkspace{document("acme")}), asked(new_key(1))};
+    std::vector<Submission> all{asked(RaiseFormat{}), asked(CreateWorkspace{document("acme")}),
+                                asked(new_key(1))};
     for (const NodeId voter : voters) all.push_back(asked(AddNode{named(voter)}));
     for (const NodeId voter : voters)
         all.push_back(
@@ -55,7 +56,7 @@ void LedgerCluster::identify(EventLog& log, NodeId node) {
 }
 
 PeerHello LedgerCluster::hello_of(const EventLog& log) {
-    return {.format_min = 1,
+    return {.format_min = ledger_format_oldest_written,
             .format_max = ledger_format_newest,
             .node = NodeId{node_id(log).value_or(0)},
             .cluster_id = cluster_id(log).value_or("")};
