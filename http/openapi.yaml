@@ -363,9 +363,7 @@ paths:
       summary: List the built-in profiles
       description: |
         Any administrator key. A profile is a complete workspace document, ready for `POST /v1/workspaces`:
-        environments, scopes and error format of a published API. Fields that the ledger's format lacks are left
-        out, and listed in `omitted`. Only `portal` and Horneross's `resourceScopes` can move the format: they stay
-        if all nodes and light edges can read them.
+        environments, scopes and error format of a published API.
       responses:
         '200':
           description: All profiles.
@@ -385,22 +383,6 @@ paths:
                     description: The profiles, each a complete workspace document.
                     items:
                       $ref: '#/components/schemas/WorkspaceDocument'
-                  omitted:
-                    type: array
-                    description: The fields that were left out, because the ledger's format lacks them.
-                    items:
-                      type: object
-                      required: [profile, field, format]
-                      properties:
-                        profile:
-                          type: string
-                          description: The slug of the profile.
-                        field:
-                          type: string
-                          description: The name of the field.
-                        format:
-                          description: The ledger format that the field needs.
-                          type: integer
         '400':
           $ref: '#/components/responses/InvalidRequest'
         '401':
@@ -5456,11 +5438,15 @@ paths:
         a `grace` of up to the workspace's `portal.maxGrace`. With the right `origins`, they also choose the
         `allowedOrigins` of a new key, and can replace those of a key that has some. If the owner is a customer, or
         becomes one through `defaultPlan`, new keys have the customer's limits, and the session's are ignored. A
-        closed customer gets no session (409), nor does any other owner under `requireCustomer`. Otherwise, a new key
-        gets the session's `account`, `plan`, `quota` and `rateLimit`. For each that is omitted, and for `allowedIps`,
-        it inherits the strictest of the owner's keys. Keys with the same limit share it. Other fields that are
-        omitted set no limit. So without `defaultPlan` and `requireCustomer`, the keys of an unknown or erased owner
-        have only the session's limits.
+        closed customer gets no session (409), nor does any other owner under `requireCustomer`.
+
+        Any other owner can list, rotate and revoke keys. They get a new or revived key only if it escapes no limit,
+        and otherwise 409 `adoption_required`. A quota, a key's rate limit, a plan, an account, `allowedIps`, a
+        suspension and an expiry that you gave count as limits, in every environment, and also after the owner has
+        revoked the key. So do origins, unless the session has the right `origins`, or the owner has a key without any
+        in that environment. A session for such an owner gets the same 409 if it has `account`, `plan`,
+        `billingAnchor`, `quota` or `rateLimit`. Without `defaultPlan` and `requireCustomer`, the keys of an unknown or
+        erased owner have no limits but their environment's.
 
         A customer never sees their record's ID, name or metadata. Other owners see up to four meters. A rotation
         that revives a key that expired under `maxKeyLifetime` also needs the right `create`.
@@ -11003,30 +10989,30 @@ components:
           minimum: 1
           maximum: 100000
         account:
-          description: The account of new keys. By default, an account of the owner.
+          description: Ignored for a customer, and refused with `adoption_required` for any other owner. It also hides statements and caps.
           oneOf:
             - $ref: '#/components/schemas/KeyId'
             - type: 'null'
           x-omitempty: true
         quota:
-          description: The quota of new keys, which they share.
+          description: Ignored for a customer, and refused with `adoption_required` for any other owner.
           oneOf:
             - $ref: '#/components/schemas/Quota'
             - type: 'null'
           x-omitempty: true
         plan:
-          description: The plan of new keys, which share its limits.
+          description: Ignored for a customer, and refused with `adoption_required` for any other owner.
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
           x-omitempty: true
         billingAnchor:
-          description: The billing date of new keys with a plan or the session's quota. By default, that of the owner's keys or account.
+          description: Ignored for a customer, and refused with `adoption_required` for any other owner.
           type: [string, 'null']
           examples: ['2026-03-17']
           x-omitempty: true
         rateLimit:
-          description: The rate limit of new keys, which they share.
+          description: Ignored for a customer, and refused with `adoption_required` for any other owner.
           oneOf:
             - $ref: '#/components/schemas/RateLimit'
             - type: 'null'
@@ -15537,8 +15523,7 @@ components:
         rulesAsOf:
           description: |
             The review's `rulesAsOf`, as the signer saw it. It is needed if rules were widened after the review was
-            opened: if it is then missing or outdated, the request is rejected with `rules_widened`. On a ledger that
-            took format 5 by default, the signature succeeds instead and covers no rules, as in older formats.
+            opened: if it is then missing or outdated, the request is rejected with `rules_widened`.
           type: [integer, 'null']
           format: int64
           minimum: 0
@@ -17565,11 +17550,6 @@ components:
         values:
           type: integer
           description: Number of single values in other records.
-        movesToFormat:
-          type: integer
-          description: |
-            The newer format to which the erasure would move the ledger. Only a preview has it, and only if the format
-            would change.
         unblocks:
           type: array
           description: Only in the response to a POST. Erased people whose block ends, because its record is erased.
@@ -17663,8 +17643,6 @@ components:
             Why the value was not erased:
 
             - `in_use`: current metadata or a current webhook URL names the person. Change it, and erase again
-            - `upgrade_unfinished`: some node can't read format 4 yet, or has `format_max`. Finish the upgrade, and
-              erase again, with the addresses and nicknames in the listed events as `mentions`
             - `other_owner`: the name of another owner contains the person's. If it is theirs, erase it too
             - `shared_account`: other keys have used this account too. `account` erases it anyway
             - `permanent`: the key's resource names the person, and can't be erased
@@ -17836,7 +17814,8 @@ components:
           type: [boolean, 'null']
         encoding:
           description: |
-            The encoding of a table that is not in Unicode, such as `windows-1252`. It is detected by default.
+            The file's encoding, as `iconv` names it, such as `windows-1252`. Default: UTF-8. A byte-order mark
+            overrides it. A file that is not valid in its encoding is refused.
           type: [string, 'null']
         tokens:
           description: The file has tokens in the clear.
@@ -18107,6 +18086,8 @@ components:
             - `no_leader`: enough voters can be reached, but there is no leader yet
             - `leader_unreachable`: another node leads, but can't be reached
             - `not_a_member`: it was removed from the cluster
+            - `old_format`: its leader runs 0.6.0, and leaves the ledger below format 6; run
+              `keyledger ledger upgrade --to 6` at the leader
             - `too_slow`: it has kept a change waiting, or its link to the leader is too slow
             - `catching_up`: it is catching up with the leader
 
@@ -18192,7 +18173,7 @@ components:
                  node_too_old, upgrade_unfinished, owner_has_keys, disk_low, webhook_not_found,
                  edge_group_not_found, edge_group_name_taken, edge_group_has_system, too_many_edge_groups,
                  review_not_found, review_closed, review_incomplete, review_not_signed, review_too_large,
-                 too_many_reviews, not_in_review, person_required, own_request, role_outdated, rules_widened,
+                 too_many_reviews, not_in_review, person_required, own_request, rules_widened,
                  too_many_edges, edge_not_found, edge_not_silent, edge_too_old, edge_run_ended, edge_refused,
                  is_identity, person_exists, not_a_workload, not_an_admin_key, unknown_issuer, audience_reserved,
                  no_role, groups_overage, person_blocked, workload_blocked, claim_mismatch, too_many_exchanges,
