@@ -219,12 +219,14 @@ class Sessions(PortalCase):
 
 class Refusals(PortalCase):
     def test_a_suspended_customer_is_told_whom_to_ask(self):
+        customer = f"/v1/workspaces/hostreach/customers/{self.id()}"
+        self.root.put(customer, {})
         self.key(name="Working", owner=self.id())
-        suspended, _ = self.key(name="Unpaid", owner=self.id())
-        self.root.post(f"/v1/keys/{suspended['id']}:suspend", {})
+        self.key(name="Unpaid", owner=self.id())
+        self.root.post(f"{customer}:suspend", {})
         for locale, sentence in (
-            ("en", "one of your keys is suspended.* Contact Hostreach"),
-            ("es", "una de sus claves está suspendida.* contacte con Hostreach"),
+            ("en", "Your account is suspended.* Contact Hostreach"),
+            ("es", "Su cuenta está suspendida.* contacte con Hostreach"),
         ):
             with self.subTest(locale):
                 page = self.open(locale=locale)
@@ -243,19 +245,16 @@ class Refusals(PortalCase):
         page.route("**/*:rotate", lambda route: route.fulfill(**refusal))
         page.get_by_role("button", name="Rotate Working").click()
         page.get_by_role("button", name="Rotate key").click()
-        expect(page.get_by_role("alert")).to_contain_text("one of your keys is suspended")
+        expect(page.get_by_role("alert")).to_contain_text("Your account is suspended")
 
-    def test_limits_that_allow_no_further_key_point_to_what_is_possible(self):
-        body = {"name": "Without a quota", "environment": "live"}
-        account = self.root.post("/v1/workspaces/hostreach/accounts", body).json["id"]
-        self.key(owner=self.id(), account=account, quota={"limit": 10, "window": "30d"})
-        for fields, sentence in (
-            ({"locale": "en"}, "don’t allow another key. If you need a new token, rotate"),
-            ({"locale": "es"}, "no permiten otra clave. Si necesita un nuevo token, puede rotar"),
-            ({"locale": "en", "rights": ["create"]}, "another key. Contact Hostreach"),
+    def test_limits_that_allow_no_further_key_point_to_adoption(self):
+        self.key(owner=self.id(), quota={"limit": 10, "window": "30d"})
+        for locale, sentence in (
+            ("en", "can’t share your limits yet. Ask Hostreach to adopt your keys"),
+            ("es", "con otra clave. Pida a Hostreach que adopte sus claves"),
         ):
-            with self.subTest(fields):
-                page = self.open(**fields)
+            with self.subTest(locale):
+                page = self.open(locale=locale)
                 page.locator("button.primary").click()
                 page.get_by_role("dialog").get_by_role("textbox").first.fill("Another")
                 page.keyboard.press("Enter")

@@ -115,14 +115,23 @@ class Limits(BrowserCase):
         self.assert_quiet()
 
     def test_an_account_that_the_portal_created_says_whose_it_is(self):
-        self.key(name="First", owner="initech", quota={"limit": 50, "window": "30d"})
-        opened = self.root.post("/v1/workspaces/hostreach/portal-sessions", {"owner": "initech"})
-        body = {"name": "Second", "environment": "live", "scopes": ["leads:read"]}
-        customer = self.server.client(opened.json["token"])
-        made = customer.post("/portal/hostreach/v1/workspaces/hostreach/keys", body)
-        self.assertEqual(made.status, 201, made.body)
+        body = {"name": "Shared limits", "environment": "live", "quota": {"limit": 50}}
+        account = self.root.post("/v1/workspaces/hostreach/accounts", body).json["id"]
+        first, _ = self.key(name="First", owner="initech", account=account)
+        self.key(name="Second", owner="initech", account=account)
+
+        def as_stored(route):
+            """Only 0.6.0 and older create such an account, which has a resource."""
+            answer = route.fetch().json()
+            for one in answer.get("items", [answer]):
+                if one["id"] == account:
+                    one["resource"] = {"kind": "portal", "id": first["id"]}
+            route.fulfill(json=answer)
+
         whose = "Created by the portal for the keys of initech"
-        page = self.signed_in("#/customers?workspace=hostreach")
+        page = self.signed_in()
+        page.route(re.compile(rf"/v1/(.*/accounts|keys/{account})(\?|$)"), as_stored)
+        page.goto(f"{self.url}#/customers?workspace=hostreach")
         expect(page.get_by_role("row", name="Shared limits")).to_contain_text(whose)
         self.assert_accessible(page)
         page.get_by_role("link", name="Shared limits").click()

@@ -246,6 +246,7 @@ class Customer(PortalJobCase):
         self.assertEqual((self.code(old), self.code(new)), ("valid", "valid"))
 
     def test_a_widget_key_is_created_in_a_frame_without_scrolling_to_the_button(self):
+        self.assertEqual(self.root.put(f"{HOME}/customers/{self.id()}", {}).status, 201)
         page, portal = self.framed(rights=RIGHTS)
         page.set_viewport_size({"width": 1280, "height": 800})
         page.locator("iframe").evaluate("one => { one.width = 1260; one.height = 800; }")

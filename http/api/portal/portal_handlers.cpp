@@ -228,7 +228,7 @@ Handled PortalHandlers::open_now(Exchange& exchange, const Caller& caller) const
         allowed = Rejection{Refusal::account_closed, "/owner"};
     // Keys of administrators have no customers.
     if (slug == system_slug) allowed = Rejection{Refusal::beyond_authority};
-    // Older nodes refuse a token with this right, and none of them reads a ledger with meters.
+    // Only a customer who can have overage has anything to cap.
     if (!customer || !is_sold_by_meter(workspace->document, customer->state))
         session->bounds.may_set_caps = false;
     session->workspace = slug;

@@ -66,12 +66,6 @@ def refund(model: Model, step: Step, read: Callable[[str], dict]) -> Iterator[st
             # Their bill also has what their keys used before the adoption.
             path = f"/v1/workspaces/{payer['workspace']}/customers/{payer['owner']}/statements"
             used = sum(each["cost"] + each["adjustments"] for each in read(path)["items"])
-        elif is_account(payer) and payer["resource"]:
-            # The portal's account opens with its first key's count, which its usage leaves out.
-            created, *later = read(f"/v1/keys/{counted}/events?uses=true&limit=2")["items"]
-            for event in later:
-                if event["requestId"] == created["requestId"]:
-                    used += sum(row["cost"] for row in event["data"].get("rows", ()))
         if used < 0:
             yield f"refunds give back more than was used: {counted}"
 

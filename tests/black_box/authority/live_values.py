@@ -35,8 +35,8 @@ CHANCES |= {"grace": 0.6, "digests": 0.6, "keys": 0.7, "plan": 0.35, "anchor": 0
 CHANCES_IN_SYSTEM = {"resource": 0.35, "expiresAt": 0.25, "allowedIps": 0.25, "expiresIn": 0.4}
 CHANCES_IN_SYSTEM |= {"grace": 0.7, "digests": 0.7, "ids": 0.6, "keys": 0.7, "owner": 0.3}
 CHANCES_IN_PATCHES = {"expiresAt": 0.3, "allowedIps": 0.2, "quota": 0.2, "resource": 0.15}
-CHANCES_IN_PORTAL_SESSIONS = {"keysMax": 0.35, "environments": 0.3, "quota": 0.2, "account": 0.15}
-CHANCES_IN_PORTAL_SESSIONS |= {"plan": 0.2}
+CHANCES_IN_PORTAL_SESSIONS = {"keysMax": 0.35, "environments": 0.3, "quota": 0.1, "account": 0.05}
+CHANCES_IN_PORTAL_SESSIONS |= {"plan": 0.1, "rateLimit": 0.05, "billingAnchor": 0.05}
 CHANCES_IN_IDENTITIES = {"url": 0.95, "sso": 0.8, "issuers": 0.8, "roles": 0.8, "jwks": 0.05}
 CHANCES_IN_IDENTITIES |= {"role": 0.2, "scopes": 0.85, "workspace": 0.25, "allowedIps": 0.2}
 CHANCES_OF_CUSTOMERS = {"grace": 0.5, "resource": 0.3, "expiresAt": 0.2}
@@ -78,7 +78,7 @@ class LiveValues:
         if name == "anchor" and self.window not in ANCHORS:
             return 0.02
         if (self.operation.id, name) == ("createAccount", "owner"):
-            return 0.3  # most customers must lack one, or keys would never inherit limits
+            return 0.3  # an owner with a plain account gets no key in the portal
         if (self.caller.kind, self.operation.id) == ("portal", "changeKey"):
             return CHANCES_IN_CUSTOMERS_PATCHES.get(name, 0.03)
         if self.caller.kind == "portal":
@@ -306,8 +306,8 @@ class LiveValues:
             return self.caller.bounds["owner"]
         if self.workspace == SYSTEM and self._often(0.6):  # a session's owner is its admin key
             return self.key["owner"] or "staff"
-        if "/customers" in self.operation.path:  # the others must go on inheriting limits
-            return OWNERS[0]
+        if "/customers" in self.operation.path:  # the last owner never becomes a customer
+            return self.choice.choice(OWNERS[:-1])
         return self.choice.choice(OWNERS)
 
     def _environment(self):

@@ -25,8 +25,8 @@ class CustomerPortalCase(PlansCase):
 
 class Sessions(CustomerPortalCase):
     def test_an_open_page_follows_every_change_of_plan(self):
-        user = self.user(plan="pro", quota={"limit": 90})
         customer = self.put(plan="pro")
+        user = self.user(plan="pro", quota={"limit": 90})
         keys = [user.create(), user.create()]
         self.put(plan="free")
         keys += [user.create(), self.user(plan="free").create()]
@@ -37,21 +37,12 @@ class Sessions(CustomerPortalCase):
         self.assertEqual(self.drain(keys[-1]), 20)
 
     def test_limits_in_sessions_add_nothing_after_an_adoption(self):
-        user = self.user(plan="free")
-        keys = [user.create(), user.create()]
-        self.code(keys[0]["token"], cost=4)
+        user = self.user()
+        self.code(self.owned(plan="free").token, cost=4)
         self.expect(self.root.post(f"{self.base}/customers:adopt", {}))
         outdated = {"account": self.account(), "plan": "gone", "quota": {"limit": 90}}
         self.assertEqual(self.expect(self.try_to_open(**outdated), 201)["ignored"], [*outdated])
-        self.assertEqual(self.drain(self.user(**outdated).create(), user.create(), *keys), 6)
-
-    def test_the_billing_day_of_a_sessions_quota_survives_an_adoption(self):
-        user = self.user(quota={"limit": 5, "window": "month"}, billingAnchor="2024-03-17")
-        keys = [user.create(), user.create()]
-        self.assertEqual([key["quota"].get("anchor") for key in keys], [17, 17])
-        self.assertEqual(self.drain(*keys), 5)
-        quota = self.put()["limits"]["quota"]
-        self.assertEqual((quota["anchor"], quota["remaining"]), (17, 0))
+        self.assertEqual(self.drain(self.user(**outdated).create(), user.create()), 6)
 
     def test_an_unknown_or_erased_owner_gets_the_default_plan(self):
         self.expect(self.root.patch(self.base, {"defaultPlan": "free", "requireCustomer": True}))
@@ -75,7 +66,7 @@ class Sessions(CustomerPortalCase):
 
     def test_another_owner_cannot_use_a_customers_account(self):
         answer = self.try_to_open(owner="other", account=self.put(plan="pro")["id"])
-        self.refused(answer, 409, "customer_mismatch")
+        self.refused(answer, 409, "adoption_required")
 
     def test_closing_ends_sessions_for_good_and_frees_the_plan(self):
         self.put(plan="free")

@@ -1,12 +1,6 @@
 """A customer can't escape their limits, a suspension or their session's bounds in the portal."""
 
-import base64
-import json
-import unittest
-
 from harness.cases import MovedClockCase, seconds_of
-from harness.moved_clock import HOUR, MovedServer
-from harness.program import eventually, in_threads, run_program
 
 OWNER = "customer-42"
 
@@ -59,327 +53,165 @@ class PortalCase(MovedClockCase):
         return allowed
 
 
-class Inheritance(PortalCase):
-    def test_a_session_names_the_limits_of_a_first_key(self):
-        account = self.account(quota={"limit": 50})
-        rate, quota = {"limit": 9, "window": "1m"}, {"limit": 7, "window": "month"}
-        key = Customer(self, self.home, account=account, quota=quota, rateLimit=rate).create()
-        self.assertEqual((key["account"], key["rateLimit"]), (account, rate))
-        self.assertEqual((key["quota"]["limit"], key["quota"]["window"]), (7, "month"))
+class NoBetterTerms(PortalCase):
+    """The owner is not a customer."""
 
-    def test_the_account_must_be_one_of_the_workspace(self):
-        foreign = self.account()
-        other = self.workspace()
-        for account in (foreign, self.key(other).id, "nonsense"):
-            body = {"owner": OWNER, "account": account}
-            self.blames(self.root.post(f"/v1/workspaces/{other}/portal-sessions", body), "/account")
+    def setUp(self):
+        super().setUp()
+        self.base = f"/v1/workspaces/{self.home}"
+        self.expect(self.root.post(f"{self.base}/plans", {"slug": "free"}), 201)
 
-    def test_a_new_key_gets_the_strictest_of_each_restriction(self):
-        keys = [
-            self.owned(quota={"limit": 5, "window": "1d"}, allowedIps=["192.0.2.0/24"]),
-            self.owned(quota={"limit": 20, "window": "month"}, allowedIps=["198.51.100.0/23"]),
-            self.owned(rateLimit={"limit": 3, "window": "1h"}),
-        ]
-        for is_revoked in (False, True):
-            with self.subTest(is_revoked=is_revoked):
-                customer = Customer(self, self.home)
-                for key in keys if is_revoked else ():
-                    self.expect(customer.act(key.id, "revoke"))
-                made = customer.create()
-                self.assertEqual(made["quota"]["limit"], 20)
-                self.assertEqual(made["rateLimit"], {"limit": 3, "window": "1h"})
-                self.assertEqual(made["allowedIps"], ["192.0.2.0/24"])
-                self.act(made["id"], "revoke")
+    def needs_adoption(self, answer):
+        self.refused(answer, 409, "adoption_required")
+        self.assertIn("customers adopt", answer.json["detail"])
 
-    def test_working_keys_count_before_revoked_ones(self):
-        free, pro = self.account(quota={"limit": 5}), self.account(quota={"limit": 500})
-        current = self.owned(account=pro)
-        self.act(self.owned(account=free, allowedIps=["192.0.2.1"]).id, "revoke")
-        customer = Customer(self, self.home)
-        made = customer.create()
-        self.assertEqual((made["account"], made["allowedIps"]), (pro, []))
-        for key in (made["id"], current.id):
-            self.expect(customer.act(key, "revoke"))
-        self.assertEqual(customer.create()["account"], pro)
-
-    def test_revoking_the_last_key_does_not_leave_a_used_up_account(self):
-        loose = {
-            "quota": {"limit": 50, "window": "month"},
-            "rateLimit": {"limit": 9, "window": "1s"},
-        }
-        for test_key in ("none", "works", "ends last", "ends last in a looser account"):
-            with self.subTest(test_key=test_key):
-                self.home = self.workspace()
-                monthly = self.account(quota={"limit": 2, "window": "month"})
-                last = self.owned(account=monthly)
-                ending = [self.owned(account=self.account(quota={"limit": 5})), last]
-                if test_key != "none":
-                    account = self.account(**loose) if "account" in test_key else None
-                    other = self.owned(environment="test", account=account)
-                    ending += [] if test_key == "works" else [other]
-                self.assertEqual(self.spend(last.token), 2)
-                customer = Customer(self, self.home)
-                for key in ending:
-                    self.clock.move_past(self.clock.now() + 1)
-                    self.expect(customer.act(key.id, "revoke"))
-                made = customer.create()
-                self.assertEqual((made["account"], self.spend(made["token"])), (monthly, 0))
-
-    def test_keys_that_the_company_revokes_together_all_count(self):
-        self.owned(quota={"limit": 8})
-        self.owned()
-        self.expect(self.root.post(f"/v1/workspaces/{self.home}/keys:revoke", {"owner": OWNER}))
-        self.assertEqual(Customer(self, self.home).create()["quota"]["limit"], 8)
-
-    def test_a_free_test_key_lifts_no_limit_of_live_keys(self):
-        live = self.owned(quota={"limit": 2})
-        free = self.owned(environment="test")
-        self.assertEqual(self.spend(live.token), 2)
-        customer = Customer(self, self.home)
-        self.expect(customer.act(live.id, "revoke"))
-        later = customer.create(environment="test")
-        for key in (free.id, later["id"]):
-            self.expect(customer.act(key, "revoke"))
-        second = customer.create()
-        self.assertEqual(self.spend(second["token"]), 0)
-        self.owned(environment="test")
-        self.expect(customer.act(second["id"], "revoke"))
-        self.assertEqual(self.spend(customer.create()["token"]), 0)
-
-    def test_origins_are_inherited_only_if_all_keys_have_them(self):
-        self.owned(allowedOrigins=["https://shop.example.com"])
-        customer = Customer(self, self.home)
-        self.assertEqual(customer.create()["allowedOrigins"], ["https://shop.example.com"])
-        self.owned()
-        self.assertNotIn("allowedOrigins", customer.create())
-
-
-class SharedLimits(PortalCase):
-    def test_all_keys_together_get_one_quota(self):
-        for window in (None, "366d", "month"):
-            with self.subTest(window):
-                self.home = self.workspace()
-                first = self.owned(quota={"limit": 10, "window": window})
-                self.act(first.id, "credit", {"units": 2})
-                self.assertEqual(self.code(first.token, cost=4), "valid")
-                customer = Customer(self, self.home)
-                more = [customer.create() for _ in range(3)]
-                self.assertEqual(self.code(more[0]["token"], cost=1_000_000), "quota_exceeded")
-                self.assertEqual(self.spend(*(key["token"] for key in more), first.token), 8)
-                for key in (first.id, *(key["id"] for key in more)):
-                    self.expect(customer.act(key, "revoke"))
-                self.assertEqual(self.spend(customer.create()["token"]), 0)
-
-    def test_a_sessions_quota_is_shared_by_keys_that_are_created_at_once(self):
-        customer = Customer(self, self.home, quota={"limit": 6})
-        answers = in_threads(6, lambda _: customer.try_to_create())
-        self.assertEqual(self.spend(*(self.expect(one, 201)["token"] for one in answers)), 6)
-
-    def test_a_rate_limit_is_shared(self):
-        first = self.owned(rateLimit={"limit": 4, "window": "366d"})
-        second = Customer(self, self.home).create()
-        self.assertEqual(self.spend(first.token, second["token"]), 4)
-
-    def test_a_debt_is_carried_over(self):
-        first = self.owned(quota={"limit": 3})
-        self.act(first.id, "charge", {"cost": 8})
-        second = Customer(self, self.home).create()
-        self.assertEqual(self.document(second["account"])["quota"]["remaining"], -5)
-
-    def test_the_company_still_raises_and_credits_single_keys(self):
-        first = self.owned(quota={"limit": 3})
-        second = Customer(self, self.home).create()
-        self.assertEqual(self.spend(second["token"], first.token), 3)
-        self.expect(self.root.patch(f"/v1/keys/{first.id}", {"quota": {"limit": 8}}))
-        self.assertEqual(self.spend(first.token), 5)
-        self.act(second["id"], "credit", {"units": 2})
-        self.assertEqual(self.spend(second["token"]), 2)
-
-    def test_a_new_key_does_not_undo_a_lowered_account(self):
-        self.owned(quota={"limit": 10})
-        customer = Customer(self, self.home)
-        account = customer.create()["account"]
-        self.expect(self.root.patch(f"/v1/keys/{account}", {"quota": {"limit": 2}}))
-        self.assertEqual(self.spend(customer.create()["token"], customer.create()["token"]), 2)
-
-    def test_only_keys_with_its_limits_join_the_account(self):
-        self.owned(quota={"limit": 10})
-        account = Customer(self, self.home).create()["account"]
-        self.owned(quota={"limit": 10}, account=account)
-        body = {"name": "other", "environment": "live", "scopes": [], "account": account}
-        session = {"owner": OWNER, "account": account}
-        for answer in (
-            self.root.post(f"/v1/workspaces/{self.home}/keys", body),
-            self.root.patch(f"/v1/keys/{self.owned().id}", {"account": account}),
-            self.root.post(f"/v1/workspaces/{self.home}/portal-sessions", session),
+    def limited_keys(self):
+        """Yields a session and the only key of its owner, for each kind of limit."""
+        for name, value in (
+            ("quota", {"limit": 5}),
+            ("rateLimit", {"limit": 5, "window": "1h"}),
+            ("plan", "free"),
+            ("account", self.account()),
+            ("allowedIps", ["192.0.2.0/24"]),
+            ("allowedOrigins", ["https://shop.example.com"]),
+            ("expiresAt", "+1d"),
         ):
-            self.blames(answer, "/account")
-
-    def test_prepaid_credits_move_to_a_replacement(self):
-        first = self.owned(quota={"limit": 0})
-        self.act(first.id, "credit", {"units": 9})
-        customer = Customer(self, self.home)
-        second = customer.create()
-        self.assertEqual(self.code(second["token"], cost=4), "valid")
-        for key in (first.id, second["id"]):
-            self.expect(customer.act(key, "revoke"))
-        self.assertEqual(self.spend(customer.create()["token"]), 5)
-
-    def test_the_customer_sees_what_is_left_to_share(self):
-        self.code(self.owned(quota={"limit": 10}).token, cost=4)
-        customer = Customer(self, self.home)
-        made = self.expect(customer.try_to_create(), 201)["key"]
-        shown = self.expect(customer.request("GET", f"/keys/{made['id']}"))
-        listed = self.expect(customer.request("GET", f"/workspaces/{self.home}/keys"))["items"]
-        self.assertEqual([key["quota"]["remaining"] for key in (made, shown, *listed)], [6] * 4)
-
-    def test_a_key_without_the_limit_or_with_another_owner_leaves(self):
-        first = self.owned(quota={"limit": 4})
-        customer = Customer(self, self.home)
-        keys = [customer.create() for _ in range(3)]
-        for key_id, patch in ((first.id, {"quota": None}), (keys[0]["id"], {"owner": "other"})):
-            self.assertNotIn("account", self.expect(self.root.patch(f"/v1/keys/{key_id}", patch)))
-        self.assertEqual(self.spend(keys[1]["token"], keys[2]["token"]), 4)
-
-    def test_spare_keys_bring_no_fresh_quota_after_a_raise(self):
-        first = self.owned(quota={"limit": 3})
-        customer = Customer(self, self.home)
-        spares = [customer.create() for _ in range(4)]
-        self.expect(self.root.patch(f"/v1/keys/{first.id}", {"quota": {"limit": 5}}))
-        allowed = 0
-        for spare in reversed(spares):
-            key = customer.create()
-            allowed += self.spend(key["token"])
-            for key_id in (key["id"], spare["id"]):
-                self.expect(customer.act(key_id, "revoke"))
-        self.assertEqual(allowed + self.spend(first.token), 5)
-
-    def test_a_change_of_one_key_takes_nothing_from_the_others(self):
-        first = self.owned(quota={"limit": 10, "window": "1d"})
-        account = Customer(self, self.home).create()["account"]
-        patch = {"quota": {"limit": 20, "window": "30d"}}
-        self.assertNotIn("account", self.expect(self.root.patch(f"/v1/keys/{first.id}", patch)))
-        self.assertEqual(self.document(account)["quota"]["limit"], 10)
-
-    def test_invoices_count_each_unit_once(self):
-        first = self.owned(quota={"limit": 10})
-        self.code(first.token, cost=4)
-        self.code(Customer(self, self.home).create()["token"], cost=3)
-        self.assertEqual(self.expect(self.root.get(f"/v1/workspaces/{self.home}/usage"))["cost"], 7)
-        accounts = self.root.get(f"/v1/workspaces/{self.home}/usage?by=account")
-        self.assertEqual(self.expect(accounts)["cost"], 7)
-
-    def test_an_account_without_a_quota_bounds_no_copy_of_one(self):
-        account = self.account(rateLimit={"limit": 100, "window": "1s"})
-        self.owned(account=account, quota={"limit": 3})
-        customer = Customer(self, self.home)
-        self.refused(customer.try_to_create(), 409, "quota_not_shared")
-        self.expect(self.root.patch(f"/v1/keys/{account}", {"quota": {"limit": 5}}))
-        self.assertEqual(self.spend(customer.create()["token"], customer.create()["token"]), 5)
-
-    def test_a_repeat_returns_the_key_and_not_the_account(self):
-        self.owned(quota={"limit": 3})
-        customer, again = Customer(self, self.home), {"Idempotency-Key": "once"}
-        made = self.expect(customer.try_to_create(again), 201)["key"]
-        self.assertEqual(self.expect(customer.try_to_create(again))["key"]["id"], made["id"])
-        self.problem(Customer(self, self.home, environments=["test"]).try_to_create(again), 403)
-
-    def test_the_account_survives_a_crash_and_an_audit_and_names_nobody(self):
-        first = self.key(self.home, owner="ada@example.com", quota={"limit": 5, "window": "month"})
-        self.code(first.token, cost=2)
-        second = Customer(self, self.home, "ada@example.com", person="Ada Lovelace").create()
-        self.crash()
-        self.assertEqual(self.spend(second["token"], first.token), 3)
-        events = self.expect(self.root.get(f"/v1/keys/{second['account']}/events?uses=true"))
-        self.assertNotRegex(json.dumps(events), "Ada|ada@")
-        access = {
-            "KEYLEDGER_URL": f"http://{self.server.host}:{self.server.port}",
-            "KEYLEDGER_TOKEN": self.server.root_token,
-        }
-        proved = run_program("audit", "report", "key", second["account"], environment=access)
-        self.assertEqual(proved.returncode, 0, proved.stderr)
-        self.server.stop()
-        verified = run_program("audit", "verify", "--derived", "--data", self.server.data)
-        self.server.start()
-        self.connect()
-        self.assertEqual(verified.returncode, 0, verified.stdout + verified.stderr)
-
-
-class Suspension(PortalCase):
-    def test_a_suspended_key_stops_new_ones_until_it_is_resumed(self):
-        key = self.owned()
+            yield Customer(self, self.home, name), self.key(self.home, owner=name, **{name: value})
+        key = self.key(self.home, owner="suspended")
         self.act(key.id, "suspend")
-        customer = Customer(self, self.home)
-        self.refused(customer.try_to_create(), 403, "owner_suspended")
-        self.refused(customer.try_to_create(environment="test"), 403, "owner_suspended")
-        self.assertEqual(
-            self.code(self.expect(customer.act(key.id, "rotate"))["token"]), "suspended"
-        )
-        self.act(key.id, "resume")
-        customer.create()
+        yield Customer(self, self.home, "suspended"), key
 
-    def test_closing_a_suspended_account_does_not_lift_the_suspension(self):
-        self.owned()
-        account, customer = self.account(owner=OWNER), Customer(self, self.home)
-        for verb in ("suspend", "close"):
-            self.act(account, verb)
-            self.refused(customer.try_to_create(), 403, "owner_suspended")
-        self.act(account, "resume")
-        self.assertIsNone(customer.create().get("account"))
+    def test_an_owner_with_a_limit_manages_their_keys_but_gets_no_other(self):
+        for user, key in self.limited_keys():
+            with self.subTest(key.document["owner"]):
+                for environment in ("live", "test"):
+                    self.needs_adoption(user.try_to_create(environment=environment))
+                listed = self.expect(user.request("GET", f"/workspaces/{self.home}/keys"))["items"]
+                self.assertEqual([one["id"] for one in listed], [key.id])
+                self.expect(user.act(key.id, "rotate"))
+                self.expect(user.act(key.id, "revoke"))
+                self.needs_adoption(user.try_to_create())
+                self.refused(user.act(key.id, "rotate"), 409, "key_revoked")
 
-    def test_revoking_it_helps_only_if_the_company_does(self):
-        def in_the_portal(key):
-            return Customer(self, self.home).act(key.id, "revoke")
+    def test_a_key_stops_counting_once_the_company_has_revoked_it_and_given_another(self):
+        for user, key in self.limited_keys():
+            with self.subTest(owner := key.document["owner"]):
+                self.act(key.id, "revoke")
+                self.key(self.home, owner=owner, environment="test")
+                self.needs_adoption(user.try_to_create())
+                self.key(self.home, owner=owner)
+                user.create()
 
-        def as_its_holder(key):
-            form = "application/x-www-form-urlencoded"
-            return self.anonymous.post(
+    def test_a_revocation_that_the_owner_can_cause_lifts_nothing(self):
+        form = "application/x-www-form-urlencoded"
+        for owner, revoke in {
+            "portal": lambda key: Customer(self, self.home, "portal").act(key.id, "revoke"),
+            "holder": lambda key: self.anonymous.post(
                 "/v1/revoke", f"token={key.token}".encode(), content_type=form
-            )
+            ),
+            "leak": lambda key: self.root.post("/v1/leaks", {"items": [{"token": key.token}]}),
+            "report": lambda key: self.root.post("/v1/tokens:revoke", {"tokens": [key.token]}),
+        }.items():
+            with self.subTest(owner):
+                self.key(self.home, owner=owner)
+                key = self.key(self.home, owner=owner)
+                self.act(key.id, "suspend")
+                self.expect(revoke(key))
+                self.assertEqual(self.code(key.token), "revoked")
+                self.needs_adoption(Customer(self, self.home, owner).try_to_create())
 
-        for revoke in (in_the_portal, as_its_holder):
-            key = self.owned()
-            self.act(key.id, "suspend")
-            self.expect(revoke(key))
-            self.refused(Customer(self, self.home).try_to_create(), 403, "owner_suspended")
-        key = self.owned()
+    def test_an_account_of_the_owner_counts_without_any_key(self):
+        account, user = self.account(owner=OWNER), Customer(self, self.home)
+        self.needs_adoption(user.try_to_create())
+        self.act(account, "close")
+        self.needs_adoption(user.try_to_create())
+
+    def test_only_an_expiry_from_the_company_is_a_limit(self):
+        user = Customer(self, self.home)
+        own = user.create(expiresAt="+5m")
+        self.expect(user.act(own["id"], "rotate"))
+        self.expect(user.act(user.create()["id"], "revoke"))
+        self.expect(self.root.patch(f"/v1/keys/{own['id']}", {"expiresAt": "+4m"}))
+        self.needs_adoption(user.try_to_create())
+        self.home = self.workspace(maxKeyLifetime="10m")
+        self.clock.move_past(seconds_of(self.owned().document["expiresAt"]))
         Customer(self, self.home).create()
-        self.act(key.id, "suspend")
-        self.act(key.id, "revoke")
-        Customer(self, self.home).create()
 
+    def test_a_trial_counts_after_its_end_until_the_company_gives_a_lasting_key(self):
+        self.clock.move_past(seconds_of(self.owned(expiresAt="+10m").document["expiresAt"]))
+        user = Customer(self, self.home)
+        self.needs_adoption(user.try_to_create())
+        self.owned()
+        user.create()
 
-class AfterAnOldErasure(unittest.TestCase):
-    def test_tokens_say_nothing_that_older_nodes_would_refuse(self):
-        server = MovedServer()
-        self.addCleanup(server.close)
-        server.init()
-        server.arguments += ["--format-max", "3"]
-        root = server.start().client(server.root_token)
-        environments = [{"name": "live", "tag": "live"}]
-        root.post(
-            "/v1/workspaces",
-            {"slug": "acme", "name": "Acme", "prefix": "ac", "environments": environments},
-        )
-        key = {"name": "mine", "environment": "live", "scopes": []}
-        root.post("/v1/workspaces/acme/keys", key | {"owner": "gone"})
-        self.assertEqual(
-            root.post("/v1/erasures", {"owner": "gone", "keys": "revoke"}).json["keys"], 1
-        )
-        server.restart()
-        root = server.client(server.root_token)
+    def test_origins_are_no_limit_beside_a_key_for_a_server_or_with_the_right(self):
+        self.owned(allowedOrigins=["https://shop.example.com"])
+        user = Customer(self, self.home)
+        self.needs_adoption(user.try_to_create())
+        Customer(self, self.home, rights=["create", "origins"]).create()
+        user.create()
+        self.needs_adoption(user.try_to_create(environment="test"))
 
-        def token_for(owner, is_marked):
-            token = root.post("/v1/workspaces/acme/portal-sessions", {"owner": owner}).json["token"]
-            self.assertNotIn(b'"marks"', base64.urlsafe_b64decode(token + "=="))
-            return (b'"erasures"' in base64.urlsafe_b64decode(token + "==")) == is_marked and token
+    def test_a_key_is_revived_only_if_it_escapes_no_limit_of_another(self):
+        self.home = self.workspace(maxKeyLifetime="10m")
+        quota, ips = {"quota": {"limit": 5}}, {"allowedIps": ["192.0.2.0/24"]}
+        shared = quota | {"account": self.account(**quota)}
+        unbounded = quota | {"account": self.account()}
+        cases = {  # the key to revive, another one, and the status
+            "its own limit": (quota, {}, 200),
+            "the same addresses": (ips, ips, 200),
+            "a shared quota": (shared, shared, 200),
+            "no addresses": ({}, ips, 409),
+            "a second quota": (quota, quota, 409),
+            "an account without a quota": (unbounded, unbounded, 409),
+            "outside the account": ({}, shared, 409),
+        }
+        keys = {
+            owner: [self.key(self.home, owner=owner, **terms) for terms in case[:2]]
+            for owner, case in cases.items()
+        }
+        self.clock.move(11 * 60)
+        for owner, (key, _) in keys.items():
+            with self.subTest(owner):
+                answer = Customer(self, self.home, owner).act(key.id, "rotate")
+                self.assertEqual(answer.status, cases[owner][2], answer)
+                if answer.status == 409:
+                    self.needs_adoption(answer)
+        key, other = keys["its own limit"]
+        self.act(other.id, "suspend")
+        self.clock.move(11 * 60)
+        self.needs_adoption(Customer(self, self.home, "its own limit").act(key.id, "rotate"))
 
-        def creates(token):
-            return server.client(token).post("/portal/acme/v1/workspaces/acme/keys", key).status
+    def test_a_session_names_no_limits(self):
+        for name, value in (
+            ("account", self.account()),
+            ("plan", "free"),
+            ("billingAnchor", "2024-03-17"),
+            ("quota", {"limit": 5}),
+            ("rateLimit", {"limit": 5, "window": "1h"}),
+        ):
+            answer = self.root.post(f"{self.base}/portal-sessions", {"owner": OWNER, name: value})
+            self.needs_adoption(answer)
+            self.assertEqual(answer.json["errors"][0]["pointer"], f"/{name}")
 
-        self.assertEqual(creates(token_for("soon after", is_marked=True)), 201)
-        server.move_clock(HOUR)
-        self.assertEqual(creates(eventually(lambda: token_for("later", is_marked=False))), 201)
+    def test_a_session_with_limits_gives_no_unlimited_key_once_the_default_plan_is_gone(self):
+        self.expect(self.root.patch(self.base, {"defaultPlan": "free"}))
+        user = Customer(self, self.home, quota={"limit": 5})
+        self.expect(self.root.patch(self.base, {"defaultPlan": None}))
+        self.needs_adoption(user.try_to_create())
+
+    def test_a_default_plan_is_no_fresh_start(self):
+        key, user = self.owned(quota={"limit": 5}), Customer(self, self.home)
+        self.expect(self.root.patch(self.base, {"defaultPlan": "free"}))
+        self.expect(user.act(key.id, "revoke"))
+        self.needs_adoption(user.try_to_create())
+
+    def test_adoption_lets_an_open_page_create_keys_that_share_the_balance(self):
+        key, user = self.owned(quota={"limit": 10}), Customer(self, self.home)
+        self.assertEqual(self.code(key.token, cost=4), "valid")
+        self.needs_adoption(user.try_to_create())
+        self.expect(self.root.post(f"{self.base}/customers:adopt", {}))
+        self.assertEqual(self.spend(user.create()["token"], key.token), 6)
 
 
 class Bounds(PortalCase):

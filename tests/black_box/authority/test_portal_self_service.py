@@ -30,18 +30,16 @@ class Meters(PortalCase):
         self.account(owner=OWNER, quota={"limit": 1})
         self.owned(environment="test", quota={"limit": 2})
         self.act(self.owned(quota={"limit": 3}).id, "revoke")
-        named = self.account(owner=OWNER, quota={"limit": 4})
-        self.expect(self.root.patch(f"/v1/keys/{named}", {"owner": "other"}))
+        self.account(owner="other", quota={"limit": 4})
         self.assertEqual(self.remaining(), [1, 2])
         self.assertEqual(self.remaining(environments=["test"]), [2])
-        self.assertEqual(self.remaining(account=named), [2, 4])
         self.assertEqual(self.remaining(resources=[{"kind": "agent", "id": "1"}]), [])
         self.assertEqual(self.remaining(owner="nobody"), [])
 
     def test_keys_that_share_a_quota_have_one_meter_and_many_meters_are_counted(self):
-        customer = Customer(self, self.home, quota={"limit": 10})
+        account = self.account(quota={"limit": 10})
         for _ in range(2):
-            self.verify(customer.create()["token"], cost=3)
+            self.verify(self.owned(account=account).token, cost=3)
         self.assertEqual(self.remaining(), [4])
         for _ in range(5):
             self.owned(quota={"limit": 9})
@@ -69,7 +67,9 @@ class Changes(PortalCase):
         self.refused(customer.act(key.id, "rotate", grace="1s"), 403, "beyond_authority")
 
     def test_the_right_origins_sets_them_and_nothing_else(self):
-        customer = Customer(self, self.home, rights=WIDGETS, quota={"limit": 9})
+        path = f"/v1/workspaces/{self.home}/customers/{OWNER}"
+        self.expect(self.root.put(path, {"quota": {"limit": 9}}), 201)
+        customer = Customer(self, self.home, rights=WIDGETS)
         widget, secret = customer.create(allowedOrigins=[SHOP]), customer.create()
         self.assertNotIn("allowedOrigins", secret)
         path, moved = f"/keys/{widget['id']}", {"allowedOrigins": [BLOG]}
@@ -89,13 +89,3 @@ class Changes(PortalCase):
         codes = [self.code(widget["token"], origin=origin) for origin in (SHOP, BLOG)]
         self.assertEqual(codes, ["origin_not_allowed", "valid"])
         self.assertEqual(self.document(widget["id"])["account"], secret["account"])
-
-
-class Formats(PortalCase):
-    format = 3
-
-    def test_a_customers_origin_does_not_move_the_ledger_to_format_4(self):
-        customer, app = Customer(self, self.home, rights=WIDGETS), ["capacitor://localhost"]
-        self.refused(customer.try_to_create(allowedOrigins=app), 403, "beyond_authority")
-        self.owned(allowedOrigins=app)
-        self.assertEqual(customer.create(allowedOrigins=app)["allowedOrigins"], app)

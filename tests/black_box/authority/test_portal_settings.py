@@ -167,13 +167,3 @@ class Settings(LedgerCase):
             path = f"/v1/workspaces/{home}/portal-sessions"
             link = self.root.post(path, {"owner": "ada"}, headers=headers).json["url"]
             self.assertEqual(link.partition("#")[0], f"{start}/portal/{home}/", headers)
-
-
-class HeldAtFormat3(LedgerCase):
-    config = "format_max = 3\n"
-
-    def test_translated_scopes_wait_for_format_4(self):
-        path = f"/v1/workspaces/{self.workspace()}"
-        self.expect(self.root.patch(path, {"portal": {"texts": {"es": {"title": "API: claves"}}}}))
-        refused = self.root.patch(path, {"portal": {"texts": {"es": {"a:r": "Leer"}}}})
-        self.assertEqual(self.expect(refused, 409)["rule"], "upgrade_unfinished")

@@ -59,8 +59,9 @@ class PlanScopes(CustomerCase):
         self.assertEqual(refused.json["error"], "invalid_scope")
         self.assertEqual(self.document(key.id)["scopes"], held)
         self.expect(self.root.patch(self.path, {"scopes": [{"name": one} for one in held]}))
+        self.expect(self.root.patch(self.path, {"defaultPlan": "free"}))
         portal = Customer(self, self.home, "ada")
-        for one in (portal, Customer(self, self.home, "guest", plan="free")):
+        for one in (portal, Customer(self, self.home, "guest")):
             session = self.expect(one.request("GET", "/session"))
             offered = [scope["name"] for scope in session["scopes"]]
             self.assertEqual((offered, session["fullAccess"]), (left, False))
@@ -75,79 +76,11 @@ class PlanScopes(CustomerCase):
         self.expect(self.root.patch(self.path, {"emptyScopes": "none"}))
         self.assertEqual(self.verify(token)["scopes"], [])
 
-    def test_an_older_portal_session_does_not_undo_a_downgrade(self) -> None:
-        portal = Customer(self, self.home, "guest", plan="pro")
-        self.expect(self.root.patch(f"/v1/keys/{portal.create()['id']}", {"plan": "free"}))
-        self.assertEqual(self.code(portal.create()["token"], scopes=PREMIUM), "insufficient_scope")
-
-    def test_revoking_a_downgraded_key_does_not_bring_back_an_earlier_plan(self) -> None:
+    def test_deleting_a_plan_does_not_lift_its_cap_in_the_portal(self) -> None:
         portal = Customer(self, self.home, "guest")
-        kept, spare = (self.key(self.home, owner="guest", plan="pro") for _ in range(2))
-        self.expect(portal.act(spare.id, "revoke"))
-        self.expect(self.root.patch(f"/v1/keys/{kept.id}", {"plan": "free"}))
-        self.expect(portal.act(kept.id, "revoke"))
-        self.assertEqual(self.code(portal.create()["token"], scopes=PREMIUM), "insufficient_scope")
-
-    def test_nor_does_it_bring_back_an_earlier_account(self) -> None:
-        portal, keys = Customer(self, self.home, "guest"), []
-        for plan in ("free", "pro"):
-            team = {"name": plan, "environment": "live", "plan": plan}
-            account = self.expect(self.root.post(f"{self.path}/accounts", team), 201)["id"]
-            keys.append(self.key(self.home, owner="guest", account=account))
-        for key in reversed(keys):
-            self.expect(portal.act(key.id, "revoke"))
-        self.assertEqual(self.code(portal.create()["token"], scopes=PREMIUM), "insufficient_scope")
-
-    def gets_no_key(self, portal: Customer) -> None:
-        self.conflict(portal.try_to_create(), "plan_escaped")
-        session = self.expect(portal.request("GET", "/session"))
-        self.assertEqual((session["scopes"], session["fullAccess"]), ([], False))
-
-    def test_deleting_a_plan_does_not_lift_its_cap(self) -> None:
-        self.expect(self.root.post(f"{self.path}/plans", {"slug": "plain", "name": "Plain"}), 201)
-        older = Customer(self, self.home, "free", plan="pro")
-        for plan in ("free", "plain"):
-            key = self.key(self.home, owner=plan, plan=plan)
-            self.expect(Customer(self, self.home, plan).act(key.id, "revoke"))
-            self.expect(self.root.delete(f"{self.path}/plans/{plan}"), 204)
-        self.gets_no_key(Customer(self, self.home, "free"))
-        self.assertEqual(self.problem(older.try_to_create(), 400)["rule"], "unknown_plan")
-        for owner, terms in (("plain", {}), ("free", {"plan": "pro"})):
-            token = Customer(self, self.home, owner, **terms).create()["token"]
-            self.assertEqual(self.code(token, scopes=PREMIUM), "valid")
-
-    def test_nor_does_a_second_account_with_a_lower_quota(self) -> None:
-        portal, accounts = Customer(self, self.home, "guest"), {}
-        for plan, limit in (("free", 100), ("pro", 10)):
-            team = {"name": plan, "environment": "live", "plan": plan, "quota": {"limit": limit}}
-            accounts[plan] = self.expect(self.root.post(f"{self.path}/accounts", team), 201)["id"]
-            self.key(self.home, owner="guest", account=accounts[plan])
-        self.gets_no_key(portal)
-        for plan, code in (("free", "insufficient_scope"), ("pro", "valid")):
-            token = Customer(self, self.home, "guest", account=accounts[plan]).create()["token"]
-            self.assertEqual(self.code(token, scopes=PREMIUM), code)
-        self.change("plans/free", scopes=None)
-        self.assertEqual(portal.create()["account"], accounts["pro"])
-
-    def test_the_portal_offers_what_an_inherited_plan_allows(self) -> None:
-        key = self.key(self.home, owner="guest", plan="free")
-        portal = Customer(self, self.home, "guest")
-        for plan, offer in (("free", (BASIC, False)), ("pro", ([], True))):
-            self.expect(self.root.patch(f"/v1/keys/{key.id}", {"plan": plan}))
-            session = self.expect(portal.request("GET", "/session"))
-            offered = [scope["name"] for scope in session["scopes"]]
-            self.assertEqual((offered, session["fullAccess"]), offer)
-
-    def test_keys_that_share_limits_keep_the_scopes_of_their_own_plans(self) -> None:
-        portal = Customer(self, self.home, "guest", plan="pro")
-        first, second = portal.create(), portal.create()
-        self.expect(self.root.patch(f"/v1/keys/{first['id']}", {"plan": "free"}))
-        self.assertEqual(self.document(second["account"])["plan"], "free")
-        codes = [self.code(key["token"], scopes=PREMIUM) for key in (first, second)]
-        self.assertEqual(codes, ["insufficient_scope", "valid"])
-        seq = self.change("plans/free", scopes=None) - 1
-        able = self.items(f"/v1/access?workspace={self.home}&scope=premium:read&asOf={seq}")
-        self.assertEqual([one["keyId"] for one in able], [second["id"]])
+        self.expect(portal.act(self.key(self.home, owner="guest", plan="free").id, "revoke"))
+        self.expect(self.root.delete(f"{self.path}/plans/free"), 204)
+        self.conflict(portal.try_to_create(), "adoption_required")
 
     def test_imports_and_counts_do_not_call_it_full_access(self) -> None:
         homes: list[dict[str, Any]] = [

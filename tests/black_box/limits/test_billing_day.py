@@ -1,8 +1,7 @@
-"""A customer keeps their billing day through exceptions, the portal, imports and retention."""
+"""A customer keeps their billing day through exceptions, imports and retention."""
 
 import time
 
-from authority.test_portal_limits import Customer
 from harness.cases import Key, seconds_of
 from harness.moved_clock import DAY
 from harness.program import eventually
@@ -42,17 +41,6 @@ class BillingDay(PlanCase):
         path = f"/v1/keys/{self.account(**TERMS).id}"
         self.blames(self.root.patch(path, {"quota": {"anchor": 3}}), "/quota/limit")
 
-    def test_a_key_from_the_portal_refills_with_its_account(self) -> None:
-        account, path = self.account(owner="ada", **TERMS), f"/v1/workspaces/{self.home}"
-        opened = self.root.post(f"{path}/portal-sessions", {"owner": "ada", "plan": "pro"})
-        customer = self.server.client(self.expect(opened, 201)["token"])
-        for name in ("first", "second"):
-            body = {"name": name, "environment": "live", "scopes": []}
-            key = self.expect(customer.post(f"/portal/{self.home}{path}/keys", body), 201)["key"]
-            shown = self.document(key["id"])
-            self.assertEqual((shown["account"], shown["quota"]), (account.id, None))
-            self.assertNotIn("plan", shown)
-
     def test_imported_balances_and_leases_end_on_the_billing_day(self) -> None:
         self.clock.move_past(seconds_of("2028-02-10T00:00:00Z"))
         terms = TERMS | {"billingAnchor": "2024-01-31T23:30:00+01:00"}
@@ -87,12 +75,8 @@ class BillingStory(StoryCase):
         case.spend(cls.subscriber)
         eventually(lambda: case.events(cls.subscriber, "QuotaLeased"))
         case.expect(cls.root.patch(f"{cls.plans}/pro", {"quota": {"window": "year"}}))
-        # These two begin with used units, and are never checked.
-        old = case.limited(100, owner="bo", account=case.account().id)
-        case.spend(old, 60)
-        case.act(old.id, "revoke")
-        successor = Customer(case, cls.home, "bo").create()
-        cls.idle = case.imported(quota=quota(100), remaining=40), successor
+        # It begins with used units, and is never checked.
+        cls.idle = case.imported(quota=quota(100), remaining=40)
 
     def keys(self) -> tuple[Key, ...]:
         return self.subscriber, self.customer
@@ -109,9 +93,7 @@ class AfterRemoval(PrunedCase, BillingStory):
         self.expect(self.root.post("/v1/erasures", {"owner": "ada"}), 202)
         self.assert_same_after_restore()
         self.assert_same_after_replay()
-        self.assertEqual(
-            [self.document(k["id"])["quota"]["remaining"] for k in self.idle], [40, 40]
-        )
+        self.assertEqual(self.document(self.idle["id"])["quota"]["remaining"], 40)
         leap, march = (one["limits"]["quota"] for one in self.documents())
         self.assertEqual(leap["resetsAt"], "2026-02-28T00:00:00.000Z")
         self.assertEqual((march["resetsAt"], march["remaining"]), ("2026-03-17T00:00:00.000Z", 960))

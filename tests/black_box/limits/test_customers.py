@@ -141,57 +141,19 @@ class Suspension(CustomerCase):
 
 
 class Portal(CustomerCase):
-    def assert_blocked(self, answer):
-        self.assertEqual(self.problem(answer, 403)["rule"], "owner_suspended")
-
-    def test_a_session_uses_its_owners_account_but_cannot_see_it(self):
-        loose, strict = (self.account(owner=OWNER, quota=quota(limit)) for limit in (90, 10))
-        sandbox = self.account(owner=OWNER, environment="test")
-        customer = Customer(self, self.home, keysMax=3)
-        first = customer.create()
-        self.assertEqual((first["account"], first["quota"]), (strict.id, None))
-        self.expect(self.root.patch(f"/v1/keys/{first['id']}", {"account": loose.id}))
-        self.assertEqual(customer.create()["account"], loose.id)
-        self.assertEqual(customer.create(environment="test")["account"], sandbox.id)
-        self.assertEqual(
-            Customer(self, self.home, account=strict.id).create()["account"], strict.id
-        )
+    def test_a_session_cannot_see_its_owners_account(self):
+        account, customer = self.account(owner=OWNER), Customer(self, self.home)
         for path in ("", "/usage"):
-            self.problem(customer.request("GET", f"/keys/{loose.id}{path}"), 404)
-        self.problem(customer.act(loose.id, "revoke"), 404)
+            self.problem(customer.request("GET", f"/keys/{account.id}{path}"), 404)
+        self.problem(customer.act(account.id, "revoke"), 404)
 
-    def test_a_customer_cannot_escape(self):
-        for kind in ("owned", "named", "shared"):
-            with self.subTest(kind):
-                made = self.account(owner=kind if kind == "owned" else None)
-                fields = {"owned": {}, "named": {"account": made.id}, "shared": {"quota": quota(9)}}
-                customer = Customer(self, self.home, kind, **fields[kind])
-                elsewhere = Customer(self, self.home, kind, account=self.account().id)
-                keys = [customer.create(), customer.create()]
-                self.act(keys[1]["account"], "suspend")
-                for key in keys:
-                    renewed = self.expect(customer.act(key["id"], "rotate"))
-                    self.assertIn("accountSuspendedAt", renewed["key"])
-                    self.assertEqual(self.code(renewed["token"]), "suspended")
-                    self.expect(customer.act(key["id"], "revoke"))
-                    for session in (customer, elsewhere):
-                        self.assert_blocked(session.try_to_create(environment="test"))
-                self.act(keys[1]["account"], "resume")
-                self.assertEqual(self.code(customer.create()["token"]), "valid")
-
-    def test_a_customer_without_keys_gets_no_first_one(self):
-        account = self.account(owner=OWNER)
+    def test_a_rotation_does_not_lift_the_suspension_of_an_account(self):
+        account, customer = self.account(), Customer(self, self.home)
+        key = self.member(account, owner=OWNER)
         self.act(account.id, "suspend")
-        for owner, named in ((OWNER, self.account()), ("colleague", account)):
-            customer = Customer(self, self.home, owner, account=named.id)
-            self.assert_blocked(customer.try_to_create())
-
-    def test_a_key_that_drops_out_of_shared_limits_stays_suspended(self):
-        customer = Customer(self, self.home, quota=quota(9))
-        _, key = customer.create(), customer.create()
-        self.act(key["account"], "suspend")
-        changed = self.expect(self.root.patch(f"/v1/keys/{key['id']}", {"quota": None}))
-        self.assertEqual((changed.get("account"), self.code(key["token"])), (None, "suspended"))
+        renewed = self.expect(customer.act(key.id, "rotate"))
+        self.assertIn("accountSuspendedAt", renewed["key"])
+        self.assertEqual(self.code(renewed["token"]), "suspended")
 
 
 class Erasure(CustomerCase):

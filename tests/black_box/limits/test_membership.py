@@ -216,22 +216,12 @@ class Membership(MembershipCase):
 
 
 class Adoption(MembershipCase):
-    def portal_keys(self, owner, **limits):
-        session = self.root.post(f"{self.path}/portal-sessions", {"owner": owner} | limits)
-        client = self.server.client(self.expect(session, 201)["token"])
-        body = {"name": "mine", "environment": "live", "scopes": []}
-        path = f"/portal/{self.home}{self.path}/keys"
-        made = [self.expect(client.post(path, body), 201) for _ in range(2)]
-        return [Key(one["key"]["id"], one["token"], one["key"]) for one in made]
-
     def test_balances_stay_and_an_upgrade_reaches_the_keys(self):
         own, unowned = self.account(owner="own", plan="free"), self.account(plan="free")
         keys = {
             "own": self.key(self.home, account=own.id, plan="free"),
             "unowned": self.owned("unowned", account=unowned.id),
             "empty": self.owned("empty", account=self.account(owner="empty").id, plan="free"),
-            "shared": self.portal_keys("shared", plan="free")[0],
-            "copied": self.portal_keys("copied", quota=quota(100, "month"))[0],
             "plan": self.owned("plan", plan="free", billingAnchor="2026-03-17"),
             "quota": self.owned("quota", quota=quota(100), rateLimit=rate(50)),
         }
@@ -242,7 +232,7 @@ class Adoption(MembershipCase):
         self.assertEqual(self.root.get(f"{self.path}/customers").json["items"], [])
         self.assertEqual(self.adopt(), preview)
         self.assertEqual({one["result"] for one in self.adopt().values()}, {"already_customer"})
-        self.prove(self.customer("empty")["id"], self.customer("shared")["id"])
+        self.prove(self.customer("empty")["id"], self.customer("plan")["id"])
         self.rebuild()
         self.assertEqual(self.customer("plan")["billingAnchor"], "2026-03-17")
         for owner, key in keys.items():
@@ -256,7 +246,6 @@ class Adoption(MembershipCase):
 
     def test_setting_a_plan_upgrades_an_owner_in_one_step(self):
         keys = {
-            "copied": self.portal_keys("copied", quota=quota(100, "month"))[0],
             "own": self.owned("own", account=self.account(owner="own", plan="free").id),
             "plan": self.owned("plan", plan="free"),
             "quota": self.owned("quota", account=self.account(quota=quota(100, "month")).id),
@@ -295,16 +284,6 @@ class Adoption(MembershipCase):
             self.expect(self.put("ann", plan=plan))
             self.assertEqual(self.verify(key.token)["rateLimit"]["limit"], limit)
             self.assertEqual(self.verify(slow.token)["rateLimit"]["limit"], 20)
-
-    def test_portal_keys_of_an_account_keep_a_rate_limit_above_the_environment(self):
-        self.slow_down()
-        account = self.account(owner="ann", rateLimit=rate(50))
-        key = self.portal_keys("ann", rateLimit=rate(50))[0]
-        self.assertEqual(self.verify(key.token)["rateLimit"]["limit"], 50)
-        self.patch(account, rateLimit=rate(80))
-        self.account(owner="bob", plan="fast")
-        for one in (key, self.portal_keys("bob", plan="fast")[0]):
-            self.assertEqual(self.verify(one.token)["rateLimit"]["limit"], 80)
 
     def test_the_preview_names_what_new_portal_keys_lose(self):
         self.owned("ips_not_inherited", allowedIps=["192.0.2.0/24"])

@@ -123,15 +123,13 @@ class NamedTerms(CustomerCase):
             ("keys", body),
             ("keys:import", {"items": [body | {"digest": "sha256:" + 64 * "a"}]}),
             ("accounts", {"name": "n", "environment": "live", "plan": "pro"}),
-            ("portal-sessions", {"owner": "bob", "plan": "pro"}),
         ):
             self.breaks(self.root.post(f"{self.path}/{path}", sent), "plan_for_customers")
         self.breaks(self.root.patch(f"/v1/keys/{key.id}", {"plan": "pro"}), "plan_for_customers")
-        portal = Customer(self, self.home, "eve", plan="bare")
+        portal = Customer(self, self.home, "eve")
         self.breaks(self.patch("/plans/bare", namedLimits={"daily": DAILY}), "plan_has_keys")
         self.expect(self.root.put(f"{self.path}/customers/bob", {}), 201)
         self.expect(self.patch("/plans/bare", namedLimits={"daily": DAILY}))
-        self.breaks(portal.try_to_create(), "plan_for_customers")
         self.expect(self.patch("", defaultPlan="bare"))
         for token in (key.token, portal.create()["token"]):
             self.assertEqual(self.code(token, meters={"emails": 11}), "quota_exceeded")

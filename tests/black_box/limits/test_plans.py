@@ -3,7 +3,6 @@
 import json
 
 from audit.auditor import run_script
-from harness.cases import Key
 from harness.moved_clock import DAY
 from harness.program import eventually, run_program
 from notices.webhook_case import WebhookCase
@@ -173,86 +172,14 @@ class Windows(PlanCase):
 
 
 class Portal(PlanCase):
-    def try_own_key(self, fields=None, **session):
-        path = f"/v1/workspaces/{self.home}"
-        opened = self.root.post(f"{path}/portal-sessions", {"owner": "ada"} | session)
-        customer = self.server.client(self.expect(opened, 201)["token"])
-        body = {"name": "mine", "environment": "live", "scopes": []} | (fields or {})
-        return customer.post(f"/portal/{self.home}{path}/keys", body)
-
-    def own_key(self, **session):
-        made = self.expect(self.try_own_key(**session), 201)
-        return Key(made["key"]["id"], made["token"], made["key"])
-
-    def drain(self, *keys):
-        return sum(self.code(key.token, cost=10) == "valid" for key in keys * 10) * 10
-
-    def test_more_keys_add_no_units_and_follow_the_plan(self):
-        self.plan(quota=quota(20, "month"))
-        self.plan("max", quota=quota(70, "month"))
-        first = self.own_key(plan="pro")
-        self.spend(first, 10)
-        keys = [first, self.own_key(plan="pro"), self.own_key()]
-        self.assertEqual(keys[-1].document["quota"]["remaining"], 10)
-        self.assertEqual(self.drain(*keys), 10)
-        self.revise(quota={"limit": 40})
-        self.assertEqual(self.drain(*keys), 20)
-        for key in keys:
-            self.patch(key, plan="max")
-        self.assertEqual(self.drain(*keys, self.own_key()), 30)
-        self.expect(self.root.delete(f"{self.plans}/pro"), 204)
-
-    def test_keys_share_a_limit_that_their_plan_gets_later(self):
+    def test_a_customer_chooses_neither_a_plan_nor_a_billing_day(self):
         self.plan()
-        keys = [self.own_key(plan="pro"), self.own_key()]
-        self.revise(quota=quota(20))
-        self.assertEqual(self.drain(*keys), 20)
-
-    def test_new_keys_do_not_draw_on_the_plan_before_a_downgrade(self):
-        self.plan(quota=quota(90))
-        self.plan("free", quota=quota(10))
-        for key in (self.own_key(plan="pro"), self.own_key()):
-            self.patch(key, plan="free")
-        self.assertEqual(self.drain(self.own_key(), self.own_key(), self.own_key()), 10)
-
-    def test_a_session_names_the_billing_day_and_another_one_adds_no_units(self):
-        self.plan(quota=quota(30, "month"))
-        keys = [self.own_key(plan="pro", billingAnchor="2024-03-17")]
-        self.spend(keys[0], 10)
-        keys += [self.own_key(billingAnchor=day) for day in ("2024-01-31", None, "2024-05-05")]
-        self.assertEqual([self.quota_of(key)["anchor"] for key in keys], [17, 31, 31, 5])
-        self.assertEqual(self.drain(*keys), 20)
-        shared = self.document(self.document(keys[1].id)["account"])["limits"]["quota"]
-        self.assertEqual(shared["resetsAt"], self.quota_of(keys[1])["resetsAt"])
-        without_plan = self.own_key(owner="bob", billingAnchor="2024-03-17")
-        self.assertNotIn("billingAnchor", without_plan.document)
-        path = f"/v1/workspaces/{self.home}/portal-sessions"
-        self.blames(self.root.post(path, {"owner": "ada", "billingAnchor": 17}), "/billingAnchor")
-
-    def test_a_new_billing_day_of_one_key_does_not_split_the_shared_quota(self):
-        self.plan(quota=quota(30, "month"))
-        first, second = self.own_key(plan="pro"), self.own_key()
-        self.patch(first, billingAnchor="2024-03-17")
-        self.assertEqual(self.drain(first, second, self.own_key()), 30)
-
-    def test_an_overdraft_is_inherited_and_does_not_split_the_shared_quota(self):
-        self.problem(self.try_own_key({"quota": quota(30, overdraft=3)}), 403)
-        first = self.own_key(quota=quota(30, overdraft=3))
-        keys = [first, self.own_key(), self.own_key(quota=quota(30, overdraft=2))]
-        self.assertEqual([key.document["quota"]["overdraft"] for key in keys], [3, 3, 2])
-        self.assertEqual(self.drain(*keys), 30)
-
-    def test_a_customer_escapes_neither_an_exception_nor_their_billing_day(self):
-        self.plan(quota=quota(90, "month"))
-        terms = {"plan": "pro", "billingAnchor": "2024-03-17"}
-        first = self.key(self.home, owner="ada", quota=quota(10), **terms)
-        second = self.own_key(plan="pro")
-        self.assertLessEqual(terms.items(), second.document.items())
-        self.assertEqual(self.drain(first, second, self.own_key()), 10)
-        for name, value in terms.items():
-            self.problem(self.try_own_key({name: value}), 403)
-        unknown = {"owner": "ada", "plan": "other"}
-        self.blames(self.root.post(f"/v1/workspaces/{self.home}/portal-sessions", unknown), "/plan")
+        path = f"/v1/workspaces/{self.home}"
+        opened = self.root.post(f"{path}/portal-sessions", {"owner": "ada"})
+        customer = self.server.client(self.expect(opened, 201)["token"])
+        for terms in ({"plan": "pro"}, {"billingAnchor": "2024-03-17"}):
+            body = {"name": "mine", "environment": "live", "scopes": []} | terms
+            self.problem(customer.post(f"/portal/{self.home}{path}/keys", body), 403)
 
 
 class Notices(WebhookCase, PlanCase):

@@ -98,7 +98,7 @@ class UnusedKeys(WebhookCase, EdgeCase, MovedClockCase):
         body = {"name": "another", "environment": "live", "scopes": []}
         self.expect(customer.post(keys, body), 201)
         self.act(idle.id, "suspend")
-        self.problem(customer.post(keys, body), 403)
+        self.assertEqual(self.problem(customer.post(keys, body), 409)["rule"], "adoption_required")
 
     def test_a_use_that_a_restore_has_lost_causes_no_suspension(self) -> None:
         key, server = self.key(self.home), self.server

@@ -162,4 +162,18 @@ TEST_CASE("a session that names limits creates no key for an owner who is not a 
     given(made(document("acme"))).when(asked_for(bounds, mine(7))).then(Refusal::adoption_required);
 }
 
+TEST_CASE("a stored account named Shared limits no longer follows its keys") {
+    CreateKey account = with_quota(new_key(6)), key = with_quota(mine(7));
+    account.origin = Origin::account;
+    account.settings.resource = Resource{.kind = "portal", .id = to_text(key.key)};
+    key.settings.account = account.key;
+    Given ledger = given(made(document("acme")), made(account), made(key));
+    const KeyState before = *ledger.ledger().view.key(account.key);
+    REQUIRE(succeeds(ledger.when(CreditKey{.key = key.key, .units = 5})));
+    REQUIRE(succeeds(ledger.when(ChangeKey{key.key, bit_of(Setting::quota), {}})));
+    CHECK(*ledger.ledger().view.key(account.key) == before);
+    CHECK(ledger.ledger().view.key(key.key)->settings.account == account.key);
+    ledger.when(asked_for(customer(), mine(8))).then(Refusal::adoption_required);
+}
+
 }  // namespace keyledger::owner_bounds_test

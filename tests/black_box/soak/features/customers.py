@@ -54,7 +54,8 @@ class SuspendedAccounts(Feature):
 
     def begin(self) -> None:
         world = self.world
-        self.account, self.unpaid = world.create_account(owner="late"), world.create_account()
+        self.account = world.expect("PUT", f"{WORKSPACE}/customers/late", {})["id"]
+        self.unpaid = world.create_account()
         self.keys = [
             world.create_key(portal=self.session()),
             world.create_key(account=self.account, quota={"limit": 10**6, "lease": True}),

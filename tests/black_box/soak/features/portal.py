@@ -13,9 +13,10 @@ class Portal(Feature):
     acts_max = 3
 
     def begin(self) -> None:
-        self.keys: dict[str, list[Key]] = {
-            owner: [self.world.create_key(owner=owner, quota=QUOTA)] for owner in ("ana", "bob")
-        }
+        self.keys: dict[str, list[Key]] = {}
+        for owner in ("ana", "bob"):
+            self.world.expect("PUT", f"{WORKSPACE}/customers/{owner}", {"quota": QUOTA})
+            self.keys[owner] = [self.world.create_key(owner=owner)]
 
     def session(self, owner: str) -> str:
         return self.world.post(f"{WORKSPACE}/portal-sessions", owner=owner)["token"]
