@@ -118,10 +118,8 @@ def operations_of(description):
                 whole = {"security": description["security"]} | item[method]
                 whole["parameters"] = item.get("parameters", []) + whole.get("parameters", [])
                 operations[whole["operationId"]] = operation_of(method, path, whole)
-    # The schema accepts any item, but only a check gets past the server's reader. Older programs
-    # have no batches.
-    if batch := operations.get("verifyBatch"):
-        batch.body["properties"]["checks"]["items"] = operations["verify"].body
+    # The schema accepts any item, but only a check gets past the server's reader.
+    operations["verifyBatch"].body["properties"]["checks"]["items"] = operations["verify"].body
     return operations
 
 

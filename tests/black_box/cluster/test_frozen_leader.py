@@ -25,7 +25,7 @@ class FrozenLeader(ClusterCase):
     def setUpClass(cls):
         super().setUpClass()
         # A voter says twice in each election timeout that it is there. Until a new node has heard
-        # that, it takes the voter for an older program, whose silence means nothing.
+        # that, the voter's silence means nothing to it.
         wait_past(time.time() + 2 * ELECTION_SECONDS)
 
     def setUp(self):

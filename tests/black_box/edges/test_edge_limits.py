@@ -299,13 +299,14 @@ class Quotas(LimitsCase):
 
     def test_an_edge_spends_and_leases_only_the_keys_of_its_group(self):
         (edge,) = self.fleet(1)
-        for workspace, left in ((self.home, 1000 - 7 - 20), (self.workspace(), 1000)):
+        for number, workspace, left in ((1, self.home, 1000 - 7 - 20), (2, self.workspace(), 1000)):
             key = self.key(workspace, quota=LEASED)
             digest = hashlib.sha256(key.token.encode()).digest()
             digits = ["0123456789ABCDEFGHJKMNPQRSTVWXYZ".index(c) for c in key.id[4:]]
             uuid = sum(digit << 5 * i for i, digit in enumerate(digits[::-1])).to_bytes(16, "big")
+            check = b"\1" + digest + bytes([0, 0, 0, 0, 0, 0, 7, 0, 0, 0])
             for path, body in (
-                ("/v1/edge/check", b"\1\1" + digest + bytes([0, 0, 0, 0, 0, 0, 7, 0, 0, 0])),
+                ("/v1/edge/check", b"\2" + 32 * b"s" + bytes([0, number, 0, 1]) + check + b"\0"),
                 ("/v1/edge/allowance", b"\1\0\1" + uuid + bytes([0, 1, 20, 1]) + uuid),
             ):
                 answer = self.post_as(edge, path, body)

@@ -61,7 +61,7 @@ class UrlPrefix(EdgeCase):
         answer = node.client(cluster.token).post("/v1/sessions", {}, headers=base)
         self.assertIn("; Path=/keys/;", answer.header("Set-Cookie"))
 
-    def test_a_script_keeps_the_released_cookie_on_any_port(self):
+    def test_a_script_gets_the_cookie_of_the_root_on_any_port(self):
         for origin, name in (
             ("https://example.com:8471", "__Host-keyledger"),
             (f"http://127.0.0.1:{self.server.port}", f"keyledger-{self.server.port}"),
@@ -72,8 +72,9 @@ class UrlPrefix(EdgeCase):
             cookie = answer.header("Set-Cookie")
             self.assertRegex(cookie, f"^{name}=[^;]+; Path=/;")
             headers["Cookie"] = cookie.split(";")[0]
-            for page in ({}, {"X-Keyledger-Base": "8471/keys/"}):
-                self.expect(self.anonymous.get("/v1/session", headers=headers | page))
+            self.expect(self.anonymous.get("/v1/session", headers=headers))
+            page = {"X-Keyledger-Base": "8471/keys/"}
+            self.problem(self.anonymous.get("/v1/session", headers=headers | page), 401)
 
     def test_each_prefix_and_port_has_a_cookie_of_its_own(self):
         def page(base):

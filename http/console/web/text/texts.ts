@@ -3350,10 +3350,6 @@ export const text = {
       'Metadata of other keys, or a webhook’s URL, is in use. Change it, and erase again.',
       'Hay metadatos de otras claves o URL de webhooks en uso. Cámbielos y borre de nuevo.',
     ),
-    upgrade_unfinished: t(
-      'A node is older, or has format_max. Finish the upgrade, and erase again.',
-      'Un nodo es antiguo o tiene format_max. Actualícelo y borre de nuevo.',
-    ),
     other_owner: t(
       'Another owner has a similar name. If it is the same person, erase it too.',
       'Otro propietario tiene un nombre parecido. Si es la misma persona, bórrelo.',
