@@ -442,7 +442,7 @@ class ClientCases(BatchCases, BillingCases, CustomerCases, NodeCases, StaleCases
         owner, path = {"owner": "portal-customer"}, "/portal/acme/v1/workspaces/acme/keys"
         resources = [None, {"kind": "agent", "id": "7"}]
         for bounds, status in (
-            ({"resources": resources, "quota": {"limit": 5}, "expiresIn": "5m"}, 201),
+            ({"resources": resources, "expiresIn": "5m"}, 201),
             ({"rights": []}, 403),
             ({"keysMax": 1}, 409),
         ):
@@ -450,8 +450,11 @@ class ClientCases(BatchCases, BillingCases, CustomerCases, NodeCases, StaleCases
             session = self.shared.do("openPortal", workspace="acme", body=owner | bounds)
             self.assertIn(session["token"], session["url"])
             self.expect(self.anonymous.post(path, NEW_KEY, token=session["token"]), status)
-        (key,) = self.expect(self.anonymous.get(path, token=session["token"]))["items"]
-        self.assertEqual(self.remaining(key["id"]), 5)
+        self.assertEqual(len(self.anonymous.get(path, token=session["token"]).json["items"]), 1)
+        limited = owner | {"quota": {"limit": 5}}
+        self.assertEqual(
+            self.shared.error("openPortal", workspace="acme", body=limited)["status"], 409
+        )
         # A library that left out an empty bound would grant everything.
         for empty in ({"scopes": []}, {"environments": []}, {"resources": []}, {"keysMax": 0}):
             error = self.shared.error("openPortal", workspace="acme", body=owner | empty)
