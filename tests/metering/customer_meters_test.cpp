@@ -163,7 +163,7 @@ TEST_CASE("a withdrawal returns the credits that have paid its overage since") {
     for (const char* meter : {"checks", "cost", "emails"})
         shop.run(CreditKey{shop.payer().id, 1, false, meter});
     CHECK(shop.standing("emails") == QuotaStanding{.used = 8, .balance = -2});
-    shop.decide({.tag = {0, 2}, .withdrawals = {{{0, 1}, *check.checks.event, 0}}});
+    shop.decide({.tag = {0, 2}, .withdrawals = {{{0, 1}, check.checks.event, 0}}});
     for (const char* meter : {"checks", "cost", "emails"})
         CHECK(shop.standing(meter) == QuotaStanding{.credits = 1, .balance = 6});
 }

@@ -81,7 +81,7 @@ struct Shop {
         const CheckBatch batch{.sender = digest_of(9), .tag = {0, 1}, .uses = {check}};
         const Receipt receipt = CheckBatches(builder).add(batch);
         apply();
-        return {batch.tag, *receipt.checks.event, 0};
+        return {batch.tag, receipt.checks.event, 0};
     }
     void withdraw(const Withdrawal& check) {
         CheckBatch batch{.sender = digest_of(9), .tag = {0, 2}, .uses = {}};
