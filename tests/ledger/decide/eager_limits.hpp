@@ -66,6 +66,10 @@ struct Meter {
 
     void set(const std::optional<QuotaLimit>& next, Timestamp now) {
         if (!next) reset();
+        // The debt of a quota that never resets rests under one that does. Its return is read from
+        // the history, so tests/metering has the model of that.
+        if (quota && !end && next && next_end(*next, now))
+            credits = std::max<std::int64_t>(credits, 0);
         if (quota && next &&
             (quota->window != next->window || quota->unit != next->unit ||
              quota->time_zone != next->time_zone)) {

@@ -126,6 +126,7 @@ TEST_CASE("an owner has no more keys than the session allows, revoked and expire
 
 TEST_CASE("a limit of any key keeps an owner who is not a customer from getting another") {
     CreateKey limited = mine(7);
+    limited.environment = GENERATE("live", "test");
     SECTION("a quota") {
         limited = with_quota(limited);
     }
@@ -138,7 +139,6 @@ TEST_CASE("a limit of any key keeps an owner who is not a customer from getting 
     SECTION("origins") {
         limited.settings.allowed_origins = {"https://example.com"};
     }
-    limited.environment = GENERATE("live", "test");
     Given ledger = given(made(document("acme")), made(limited));
     ledger.when(asked_for(customer(), mine(8))).then(Refusal::adoption_required);
     CHECK(

@@ -40,6 +40,17 @@ Given started(std::uint32_t keys) {
     return Given(facts);
 }
 
+// The model's view allows for customers, so its flushes leave room in each row for a bill.
+std::vector<Draft> drafts_without_customers(Given& ledger, RecordUses flush) {
+    struct WithoutCustomers : ModelView {
+        explicit WithoutCustomers(const ModelView& view) : ModelView(view) {}
+        bool has_customers() const override { return false; }
+    } view(ledger.ledger().view);
+    const Result<Decision> decision = decide(view, asked(std::move(flush)), noon);
+    REQUIRE(decision);
+    return decision->events;
+}
+
 const KeysUsed& used(const Event& event) {
     return std::get<KeysUsed>(event.body);
 }
@@ -169,7 +180,7 @@ TEST_CASE("a flush is not cut into more events than it needs") {
         for (std::uint32_t j = 0; j < 8; ++j) rows.push_back(row_of(i, 1));
     }
     // 320 rows of less than 192 bytes.
-    CHECK(ledger.when(flush_of(1, 1, rows)).result()->events.size() == 1);
+    CHECK(drafts_without_customers(ledger, flush_of(1, 1, rows)).size() == 1);
 }
 
 TEST_CASE("the rows of one key that no event could hold go on in the next, and stay a chain") {
@@ -209,7 +220,8 @@ TEST_CASE("an event of as many rows as fit is below the leaf's limit, whatever t
     row.resource = std::string(text, 'r');
     row.address = "2001:db8:1111:2222:3333:4444:5555:6666";
     row.cost = UINT64_MAX;
-    REQUIRE(ledger.when(flush_of(1, 1, std::vector<UseRow>(800, row))).result());
+    const RecordUses flush = flush_of(1, 1, std::vector<UseRow>(800, row));
+    ledger.ledger().append(drafts_without_customers(ledger, flush), {}, noon);
     std::size_t longest = 0;
     for (const StoredEvent& event : ledger.ledger().stored) {
         longest = std::max(longest, event.leaf.size());
