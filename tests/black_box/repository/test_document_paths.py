@@ -14,8 +14,10 @@ FROM_ROOT = re.compile(rf"(?<![\w/.$-])(?:\./)?((?:{'|'.join(FOLDERS)})/[\w./*-]
 SOURCE_NAME = re.compile(r"`([\w*][\w./*-]*\.(?:cpp|hpp|capnp|py|tsx?))`")
 # A README's table of components names folders in the same way.
 FOLDER_NAME = re.compile(r"^\| `(\w[\w/-]*)/`", re.MULTILINE)
-# These only look like paths of the repository: the reader's own files, and a Git tag.
+# These only look like paths of the repository: the reader's own files, a Git tag, and a removed
+# file that the changelog names.
 NOT_PATHS = {"app.py", "invoices.py", "website.py", "tools/clients/go/vVERSION"}
+NOT_PATHS |= {"verify_key_proof.py"}
 
 
 def anchors_of(text):
