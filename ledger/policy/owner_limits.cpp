@@ -51,7 +51,8 @@ public:
             return !key.settings.allowed_origins.empty();
         };
         const auto is_for_server = [&](const KeyState& key) {
-            return key.environment == environment && !key.revoked_at && !has_origins(key);
+            return key.environment == environment && !key.revoked_at && !has_origins(key) &&
+                   (is_lasting(key) || *key.settings.expires_at > given_.now);
         };
         return std::ranges::none_of(keys_, is_for_server) && any_key(has_origins);
     }

@@ -156,6 +156,15 @@ TEST_CASE("a key stops counting once the company has revoked it and given anothe
     CHECK(succeeds(ledger.when(asked_for(customer(), mine(9)))));
 }
 
+TEST_CASE("an expired trial doesn't free an owner of the origins of their other key") {
+    CreateKey trial = mine(7), widget = mine(8);
+    trial.settings.expires_at = noon + 1h;
+    widget.settings.allowed_origins = {"https://example.com"};
+    Given ledger = given(made(document("acme")), made(widget));
+    REQUIRE(succeeds(ledger.when(asked_by(bound_authority(1, "acme"), trial))));
+    ledger.when(asked_for(customer(), mine(9)), noon + 2h).then(Refusal::adoption_required);
+}
+
 TEST_CASE("a session that names limits creates no key for an owner who is not a customer") {
     OwnerBounds bounds = customer();
     bounds.quota = QuotaLimit{.limit = 10, .window = 24h};
