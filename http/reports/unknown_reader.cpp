@@ -107,7 +107,7 @@ private:
             const JsonValue event = parse_answer(answer.body).value_or(JsonValue{});
             const std::string type = text_at(event, "type");
             if (type == "NodeRemoved") period.cause = UnknownCause::recovery;
-            if (is_written_by_restores(type)) continue;
+            if (is_written_by_restores(type, text_at(event, "requestId"))) continue;
             period.from = time_at(event, "time").value_or(Timestamp::min());
             break;
         }

@@ -14,7 +14,8 @@ bool rotation_shows_loss(std::string_view before, std::string_view after,
            (before == after || origin(before) != origin(after));
 }
 
-bool is_written_by_restores(std::string_view type) {
+bool is_written_by_restores(std::string_view type, std::string_view request_id) {
+    if (type == "FormatRaised") return request_id == old_format_request_id;
     constexpr std::array<std::string_view, 6> types{"NodeAdded",      "NodeRemoved",  "UsageGap",
                                                     "DetailsRemoved", "ValuesErased", "WebhookSet"};
     return std::ranges::count(types, type) > 0;
@@ -38,7 +39,8 @@ void LossFinder::add(const Event& event) {
     } else if (std::holds_alternative<LedgerStarted>(event.body)) {
         awaits_start_ = false;
     }
-    if (!is_written_by_restores(type_name(event.body))) skip(envelope.seq, envelope.time);
+    if (!is_written_by_restores(type_name(event.body), envelope.request_id))
+        skip(envelope.seq, envelope.time);
 }
 
 }}  // namespace keyledger::projections

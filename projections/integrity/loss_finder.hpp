@@ -17,8 +17,10 @@ namespace keyledger { inline namespace projections {
 // checkpoint was lost.
 bool rotation_shows_loss(std::string_view before, std::string_view after,
                          std::string_view request_id);
-// Whether a restore or recovery may write events of that type before its LogKeyRotated.
-bool is_written_by_restores(std::string_view type);
+// Marks the FormatRaised by which a ledger leaves a format that is no longer written.
+inline constexpr std::string_view old_format_request_id = "old-format";
+// Whether a restore or recovery may write such an event before its LogKeyRotated.
+bool is_written_by_restores(std::string_view type, std::string_view request_id);
 
 class LossFinder {
 public:

@@ -6,6 +6,7 @@
 
 #include "ledger/rules/command.hpp"
 #include "ledger/values/ledger_format.hpp"
+#include "projections/integrity/loss_finder.hpp"
 #include "projections/tables/tables.hpp"
 
 #include <string_view>
@@ -21,13 +22,14 @@ inline bool has_old_format(const Tables& tables) {
 inline Submission leave_old_format() {
     Submission move;
     move.command = RaiseFormat{ledger_format_oldest_written};
-    move.request_id = "old-format";
+    move.request_id = old_format_request_id;
     return move;
 }
 
 static_assert(ledger_format_oldest_written == 6, "the advice names it");
 inline constexpr std::string_view old_format_advice =
-    "the ledger moves to format 6 once this version leads. Under an older leader this node isn't "
-    "ready: run `keyledger ledger upgrade --to 6` there, or stop all older nodes";
+    "the ledger moves to format 6 permanently when this version leads; see the changelog. If an "
+    "older version leads, this node isn't ready: run `keyledger ledger upgrade --to 6` there, or "
+    "stop all older nodes";
 
 }}  // namespace keyledger::replication

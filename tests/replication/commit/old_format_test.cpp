@@ -83,4 +83,18 @@ TEST_CASE_METHOD(OldLedger, "a stopped node moves an old ledger before it change
     check_that_it_moved_first_and_once();
 }
 
+TEST_CASE_METHOD(OldLedger, "the period that a restore has lost begins before its move") {
+    Tables tables;
+    REQUIRE_FALSE(problem_of(restore(log, tables, Rebuild::if_needed)));
+    SeededRandom random(1);
+    clock.advance(std::chrono::hours(1));
+    const LogKeyRotated rotated{.before = "old+1+a", .after = "new+2+b"};
+    REQUIRE(state_other_key(log, tables, clock, random, rotated, "restored").has_value());
+    check_that_it_moved_first_and_once();
+    LossFinder finder;
+    for (const Event& event : events_of(log)) finder.add(event);
+    REQUIRE(finder.found().size() == 1);
+    CHECK(finder.found().front().from == noon);
+}
+
 }  // namespace keyledger::old_format_test

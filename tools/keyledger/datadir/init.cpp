@@ -3,6 +3,7 @@
 #include "http/text/json_build.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/log/directory.hpp"
+#include "ledger/values/format_move.hpp"
 #include "replication/cluster/bootstrap.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_disk.hpp"
@@ -102,8 +103,8 @@ ExitCode recover_served(const std::string& data, RootKeyPlace& place) {
         if (std::chrono::steady_clock::now() >= end) {
             forget_wanted_root_key(data);
             return say("the server of " + data +
-                           " did not create a root key in time: its cluster has no leader, it runs "
-                           "an older version, or its log shows another reason",
+                           " did not create a root key in time: its cluster has no leader, or "
+                           "its log shows another reason",
                        ExitCode::unavailable);
         }
         std::this_thread::sleep_for(between_looks);
@@ -143,7 +144,9 @@ ExitCode recover(const std::string& data, RootKeyPlace& place) {
         return say(created.error().what, ExitCode::error);
     if (const auto noted = note_use_of_backup(data, *ledger.log); !noted)
         return say(noted.error().what, ExitCode::error);
+    const std::uint32_t format = tables.known_format();
     const Bootstrapped made = add_root_key(*ledger.log, tables, system_clock(), system_random());
+    if (tables.known_format() > format) print_error(format_moved_text(tables.known_format()));
     if (made) return place.take(*made);
     return say(reason_of(made.error(), "the ledger refused a new root key"), ExitCode::error);
 }
