@@ -397,8 +397,9 @@ private:
     }
 
     bool may_lack(Report report) const {
-        if (report == Report::over_lifetime) return folder_.is_of_other_version;
-        // An older program leaves out both, and so does this one with an older server.
+        if (!folder_.is_of_other_version) return false;
+        if (report == Report::over_lifetime) return true;
+        // Older programs leave out both.
         return (report == Report::access || report == Report::requests) &&
                !reports_.contains(find_report("access")) &&
                !reports_.contains(find_report("requests"));
