@@ -124,7 +124,6 @@ private:
                                                       const Caller& caller, Command&& command,
                                                       Remarks remarks,
                                                       std::optional<std::uint64_t> revision) const;
-    // By which a repeat is known, and another request with the same key.
 
     const Tables& tables_;
     const History& history_;

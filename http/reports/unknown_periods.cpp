@@ -68,7 +68,7 @@ void UnknownPeriods::take_gap(const JsonValue& event, const JsonValue& data) {
     gap.latest = gaps_.empty() ? gap.until : std::max(gap.until, gaps_.back().latest);
     gaps_.push_back(gap);
     if (gap.node != node_of_lost_history) return;
-    // An older server shows the cause only in the request ID.
+    // The request ID has the cause.
     Event record;
     record.envelope.seq = gap.seq;
     record.envelope.request_id = text_at(event, "requestId");

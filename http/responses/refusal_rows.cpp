@@ -403,11 +403,6 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
     {Refusal::own_request, "own_request", ApiError::forbidden,
      {"Another person must keep your own access, and any credential that comes from you: {0}",
       "Otra persona debe conservar su acceso y las credenciales que proceden de usted: {0}"}},
-    {Refusal::role_outdated, "role_outdated", ApiError::conflict,
-     {"The report could show an outdated role for {0}. Ask them to sign in again, or run "
-      "`keyledger ledger upgrade`.",
-      "El informe podría mostrar un rol obsoleto para {0}. Pídale que vuelva a iniciar sesión, o "
-      "ejecute `keyledger ledger upgrade`."}},
     {Refusal::rules_widened, "rules_widened", ApiError::conflict,
      {"The sign-on rules or edge groups were widened. Read the review again, then sign with its "
       "`rulesAsOf`.",

@@ -27,7 +27,6 @@ public:
 
 private:
     RateMeter meter_of(const AppliedLimit& limit) const;
-    // Null if this node counts alone.
     void read(CheckedLimit& limit);
     void refuse(const CheckedLimit& full);
 

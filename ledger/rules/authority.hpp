@@ -137,8 +137,7 @@ struct PortalGrant {
 std::optional<Authority> authority_of(const KeyRecords& records, const PortalGrant& grant,
                                       Timestamp now);
 
-// When a portal session was opened. For a token of an older node, it may be up to an hour too
-// early.
+// When a portal session was opened. The seq is exact, and the time may be up to an hour too early.
 LedgerMoment opening_of(const Authority& session);
 // Whether the customer is closed, or may have been since then. A reopening revives no session.
 bool was_closed_since(const KeyRecords& records, const KeyState& customer, LedgerMoment opened);

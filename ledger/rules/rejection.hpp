@@ -115,7 +115,6 @@ enum class Refusal : std::uint8_t {
     not_in_review,
     person_required,  // keys and workloads neither decide nor sign a review
     own_request,      // reviewers can't keep themselves, or their own credentials
-    role_outdated,
     rules_widened,
     receipt_expired,
     check_not_recorded,  // the recorded usage doesn't cover the check of a receipt

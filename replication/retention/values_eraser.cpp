@@ -13,7 +13,7 @@
 namespace keyledger { inline namespace replication {
 namespace {
 
-constexpr std::string_view erased_row = "values.erased", touched_row = "values.touched";
+constexpr std::string_view erased_row = "values.erased";
 constexpr std::size_t events_at_once = 1000;
 constexpr std::chrono::minutes purge_tried_every{1};
 // The log holds a lock while it lists its files, and steps come in a row during retention.
@@ -149,10 +149,7 @@ void ValuesEraser::write_changes() {
     replaced.reserve(changed_.size());
     for (auto& [seq, personal] : std::exchange(changed_, {}))
         replaced.push_back({seq, {{}, personal}});
-    std::vector<Row> rows{{Family::meta, std::string(touched_row), {}}};
-    append_u64(rows.front().value, 0);
-    append_u64(rows.front().value, log_.next_seq());
-    help_.write([&] { return log_.replace(replaced, rows); });
+    help_.write([&] { return log_.replace(replaced, {}); });
     for (const ReplacedEvent& event : replaced) tables_.erasable_texts().forget(event.seq);
 }
 
@@ -210,9 +207,7 @@ bool ValuesEraser::are_readers_gone(Moment now) {
 void ValuesEraser::finish() {
     Row done{Family::meta, std::string(erased_row), {}};
     append_u64(done.value, until_);
-    std::vector<Row> rows{std::move(done)};
-    if (until_ == next_) rows.push_back({Family::meta, std::string(touched_row), {}});
-    help_.write([&] { return log_.put(rows); });
+    help_.write([&] { return log_.put({done}); });
     stage_ = Stage::idle;
 }
 

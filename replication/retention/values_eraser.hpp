@@ -2,11 +2,9 @@
 // Deletes from this node the values that the ledger has erased, until no file of it holds them.
 //
 // A value stands beside its event, in the Raft log and in snapshots; and what is overwritten or
-// deleted in these stays in older files. Two rows of `meta` say how far this node is:
+// deleted in these stays in older files. A row of `meta` says how far this node is:
 //
 //   "values.erased"   seq:u64               it has none of those that events before this one erased
-//   "values.touched"  (from:u64 until:u64)? the events whose files an older version has to rewrite,
-//                                           if it takes over an unfinished erasure
 
 #include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"

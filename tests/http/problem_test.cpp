@@ -212,7 +212,6 @@ TEST_CASE("each refusal has the status that is published, and a name of its own"
                                                          {Refusal::not_in_review, 400},
                                                          {Refusal::person_required, 403},
                                                          {Refusal::own_request, 403},
-                                                         {Refusal::role_outdated, 409},
                                                          {Refusal::rules_widened, 409},
                                                          {Refusal::receipt_expired, 409},
                                                          {Refusal::check_not_recorded, 409},

@@ -260,8 +260,8 @@ constexpr CommandRow rows[] = {
      .about =
          "Fields that you leave out stay as they are. An empty value clears a field: --owner ''.\n"
          "--metadata and --trust are merged: set a member or claim to null to remove it.\n"
-         "So do accounts, calendar quotas and --allowed-origin. The origins that you give\n"
-         "replace the key's list. A new quota window or time zone doesn't refill the quota.\n"
+         "The origins that you give with --allowed-origin replace the key's list.\n"
+         "A new quota window or time zone doesn't refill the quota.\n"
          "For several keys at once, only --expires-at can be changed.\n"
          "To change the scopes, use `keyledger keys scopes`.\n",
      .example =
