@@ -122,9 +122,9 @@ class Limits(BrowserCase):
 
         def as_stored(route):
             """Only 0.6.0 and older create such an account, which has a resource."""
-            answer = route.fetch().json()
+            answer = self.root.get(route.request.url[route.request.url.index("/v1/") :]).json
             for one in answer.get("items", [answer]):
-                if one["id"] == account:
+                if one.get("id") == account:
                     one["resource"] = {"kind": "portal", "id": first["id"]}
             route.fulfill(json=answer)
 
