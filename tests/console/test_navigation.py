@@ -57,7 +57,7 @@ class Navigation(JobCase):
             page.goto(f"{self.url}#/{screen}")
             expect(navigation_link(page, tab)).to_have_attribute("aria-current", "page")
         page.goto(f"{self.url}#/keys?workspace=zeta&only=unused")
-        expect(page.get_by_role("alert")).to_be_visible()
+        expect(page.get_by_text("Unknown parameter.")).to_be_visible()
         expect(page.get_by_role("link", name="Of Zeta")).to_have_count(0)
         page.goto(f"{self.url}#/keys/new?workspace=gone")
         expect(page.get_by_text("The workspace “gone” doesn’t exist")).to_be_visible()

@@ -72,7 +72,7 @@ class FiveHundredKeys(ReviewCase):
 
 
 class UnseenRules(ReviewCase):
-    def test_a_signature_that_leaves_them_out_says_so(self):
+    def test_nobody_signs_before_they_have_seen_them(self):
         people = [
             self.server.client(self.provider.session(self.server.client(), login))
             for login in ("ada", "bob")
@@ -89,8 +89,16 @@ class UnseenRules(ReviewCase):
         group = {"name": "shop", "workspaces": ["hostreach"]}
         self.succeeds(self.root.post("/v1/edge-groups", group))
         button(page, "Sign off").click()
-        expect(page.get_by_text("Signed, but without the sign-on rules")).to_be_visible()
-        self.assertNotIn("rules", self.root.get(f"/v1/reviews/{review}").json)
+        expect(page.get_by_role("dialog")).to_contain_text("widened")
+        self.assertEqual(self.root.get(f"/v1/reviews/{review}").json["status"], "open")
+        page.reload()
+        button(page, "Sign off…").click()
+        expect(page.get_by_role("dialog")).to_contain_text("shop")
+        button(page, "Sign off").click()
+        expect(page.get_by_role("dialog")).to_have_count(0)
+        signed = self.root.get(f"/v1/reviews/{review}").json
+        self.assertEqual(signed["status"], "signed")
+        self.assertIn("rules", signed)
 
 
 class Reviewing(ReviewCase):

@@ -8,7 +8,6 @@ import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
 import { address } from '../routes';
 import { isPerson, may, session } from '../session';
-import { announce } from '../store';
 import { text } from '../text';
 import { fill } from '../text/formats';
 import type { Review } from '../types';
@@ -83,10 +82,7 @@ function CloseDialog(of: { how: Closing; review: Review; onClose: () => void }):
     const rulesAsOf = how === 'sign' ? review.rulesAsOf : undefined;
     const body = { reason: form.reason.trim() || undefined, rulesAsOf };
     const path = `reviews/${review.id}:${how}`;
-    const closed = await writing.write<Review>(path, { method: 'POST', body });
-    if (!closed) return;
-    if (how === 'sign' && review.rules && !closed.body.rules) announce(text.reviewSignedNoRules);
-    onClose();
+    if (await writing.write<Review>(path, { method: 'POST', body })) onClose();
   };
   const who = <strong>{session.value?.key.name}</strong>;
   return (

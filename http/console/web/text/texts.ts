@@ -1413,10 +1413,6 @@ export const text = {
     ),
   },
   reviewSignedBy: t('Signed by {who} on {time}', 'Firmada por {who} el {time}'),
-  reviewSignedNoRules: t(
-    'Signed, but without the sign-on rules. To sign for them, open a new review.',
-    'Firmada, pero sin las reglas de acceso. Para firmarlas hace falta otra revisión.',
-  ),
   reviewCanceledBy: t('Canceled by {who} on {time}', 'Anulada por {who} el {time}'),
   changeReviewSigned: t('Review signed', 'Firma de una revisión'),
   changeReviewCanceled: t('Review canceled', 'Anulación de una revisión'),
