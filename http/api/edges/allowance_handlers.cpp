@@ -96,13 +96,13 @@ asio::awaitable<void> AllowanceHandlers::allowance(Exchange& exchange) {
 
 asio::awaitable<void> AllowanceHandlers::check(Exchange& exchange) {
     auto batch = decode_limits<CheckBatch>(exchange.request.body);
-    if (!batch) co_return answer_problem(exchange, ApiError::invalid_request);
     // An edge that was forgotten while it was cut off may still settle its open batches.
     const bool spends =
-        std::ranges::any_of(batch->uses, [](const auto& use) { return use.has_value(); });
+        batch && std::ranges::any_of(batch->uses, [](const auto& use) { return use.has_value(); });
     const std::optional<EdgeCaller> caller =
         spends ? require_running(exchange) : require_edge(tables_, exchange, door_.now());
     if (!caller) co_return;
+    if (!batch) co_return answer_problem(exchange, ApiError::invalid_request);
     // No edge can repeat or withdraw the checks of another.
     batch->sender = sha256({ledger::view_of(caller->public_key), ledger::view_of(batch->sender)});
     std::set<KeyId> keys;
