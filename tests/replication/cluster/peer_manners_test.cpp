@@ -17,7 +17,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-const PeerHello second{1, 1, NodeId{2}, "acme"};
+const PeerHello second{ledger_format_newest, ledger_format_newest, NodeId{2}, "acme"};
 
 std::string address_of(const RawDoor& door) {
     return "127.0.0.1:" + std::to_string(door.port());

@@ -23,8 +23,9 @@ struct OldLedger {
         const Tables tables;
         GrowingBatch batch(log, tables);
         batch.clear();
-        append_drafts(batch, {made(document(std::string(system_slug))), made(document("acme"))},
-                      noon);
+        WorkspaceDocument admins = document(std::string(system_slug));
+        admins.environments.front().name = admin_environment;
+        append_drafts(batch, {made(admins), made(document("acme"))}, noon);
         REQUIRE(log.append(batch.batch()).has_value());
         REQUIRE(log.put({row_of_node_id(7)}).has_value());
         old_events = log.next_seq();
