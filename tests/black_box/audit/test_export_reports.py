@@ -186,7 +186,7 @@ class Folders(ExportCase):
         self.assertIn("summary.txt: added file", said)
         self.assertIn("5 differences", said)
 
-    def test_a_folder_may_lack_access_and_requests_only_together(self):
+    def test_a_folder_of_this_version_lacks_neither_access_nor_requests(self):
         folder = self.copy(self.folder)
         (folder / "requests.json").unlink()
         cover_up(folder)
@@ -194,7 +194,8 @@ class Folders(ExportCase):
         self.assertIn("requests.json: missing file", said)
         (folder / "access.json").unlink()
         cover_up(folder)
-        self.assertIn("requests.json: not in the folder", self.check(folder, self.export))
+        said = self.check(folder, self.export, status=INTEGRITY)
+        self.assertIn("access.json: missing file", said)
 
     def test_requests_may_have_the_remark_of_an_older_program_but_no_other(self):
         folder = self.copy(self.folder)
