@@ -56,8 +56,9 @@ class LargeInputs(LedgerCase):
 
     def test_a_line_of_an_export_has_a_limit(self) -> None:
         for path, limit in (
-            (self.file('{"seq":', size=3000 * MEBIBYTE), "67108864 bytes"),
-            (self.file("[" + "0," * 2_000_001 + "0]"), "2000000 values"),
+            (self.file('{"seq":"' + "a" * 70 * MEBIBYTE), "67108864 bytes"),
+            (self.file('{"seq":', size=3000 * MEBIBYTE), "NUL byte"),
+            (self.file('{"a":[' + "0," * 2_000_001 + "0]}"), "2000000 values"),
         ):
             self.assertIn(limit, self.run_capped("keys", "compare", "--with", path))
 
@@ -68,7 +69,7 @@ class LargeInputs(LedgerCase):
             (self.file('{"items":[' + "0," * 500_000 + "0]}"), "500000 values in one page"),
             (self.file('{"report":{}}' + "{}" * 20_000), "20000 rows"),
             (self.file('{"report":{},"items":[' + "{}," * 20_000 + "{}]}"), "20000 rows"),
-            (self.file('{"report":{}}', size=3000 * MEBIBYTE), "2147483648 bytes"),
+            (self.file('{"report":{}}', size=3000 * MEBIBYTE), "NUL byte"),
         ):
             self.assertIn(limit, self.run_capped(*verify, "--file", path, status=INTEGRITY))
 
