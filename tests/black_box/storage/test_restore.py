@@ -238,7 +238,8 @@ class Restore(BackupCase):
             with self.subTest(until=until):
                 data, _ = self.cut_back(until)
                 lines = run_program("audit", "export", "--data", data).stdout.splitlines()
-                self.assertEqual(len(lines), until + 2)  # and the event that names the key
+                # An event names the key. A ledger cut before its FormatRaised gets one too.
+                self.assertEqual(len(lines), until + (3 if until == 0 else 2))
                 shutil.rmtree(data)
 
     def test_history_that_was_signed_is_not_cut_under_the_same_name(self):
