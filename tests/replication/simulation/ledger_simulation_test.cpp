@@ -70,13 +70,14 @@ TEST_CASE("the same seed gives the same life of ledgers") {
     CHECK(life_from(seed + 1).trace != once.trace);
 }
 
+// A hundred random lives can miss `early_vote_request`, so slow_voter_test.cpp stages that one.
 TEST_CASE("a simulation of ledgers notices what is broken on purpose") {
     const auto mutation =
-        GENERATE(LedgerMutation::early_vote_request, LedgerMutation::early_acknowledgement,
-                 LedgerMutation::leader_counts_early, LedgerMutation::early_checkpoint,
-                 LedgerMutation::logs_out_of_order, LedgerMutation::torn_batches,
-                 LedgerMutation::unknown_is_committed, LedgerMutation::repeats_are_new,
-                 LedgerMutation::clocks_are_trusted, LedgerMutation::nobody_is_asked);
+        GENERATE(LedgerMutation::early_acknowledgement, LedgerMutation::leader_counts_early,
+                 LedgerMutation::early_checkpoint, LedgerMutation::logs_out_of_order,
+                 LedgerMutation::torn_batches, LedgerMutation::unknown_is_committed,
+                 LedgerMutation::repeats_are_new, LedgerMutation::clocks_are_trusted,
+                 LedgerMutation::nobody_is_asked);
     constexpr std::uint64_t lives_at_most = 100;
     std::string violation;
     std::uint64_t seed = 1;

@@ -167,6 +167,31 @@ TEST_CASE("an unsynced copy never counts for a majority") {
     CHECK((cluster.history().size() > before) == is_broken);
 }
 
+// Whether the power cut takes the candidate's vote, and who stands first after it, is chance.
+TEST_CASE("a candidate that asks for votes before its sync can win a term twice") {
+    const bool is_broken = GENERATE(false, true);
+    const auto mutation = is_broken ? LedgerMutation::early_vote_request : LedgerMutation::none;
+    std::string violation;
+    for (std::uint64_t seed = 1; seed <= 40 && violation.empty(); ++seed) {
+        CAPTURE(seed);
+        CalmCluster cluster(3, mutation, seed);
+        const NodeId successor = cluster.followers[0];
+        cluster.slow_disk(successor, Millis(300));
+        cluster.transfer(cluster.first, successor);
+        REQUIRE(cluster.run_until(
+            [&] { return cluster.replica(successor).engine().status().role == RaftRole::leader; },
+            Millis(1000)));
+        for (const NodeId node : cluster.nodes()) cluster.crash(node);
+        cluster.mend();
+        cluster.run_for(Millis(300));  // until nothing is on its way
+        cluster.start(successor);
+        cluster.start(cluster.followers[1]);
+        cluster.run_for(Millis(5000));
+        violation = cluster.history().violation();
+    }
+    CHECK(violation == (is_broken ? "term 3 was won twice" : ""));
+}
+
 TEST_CASE("a stopping leader isn't elected again when its successor is slow") {
     const bool retires = GENERATE(true, false);
     int comebacks = 0;
