@@ -92,6 +92,7 @@ if(KEYLEDGER_TESTS)
         ledger/values/identifiers_test.cpp
         ledger/base/enum_table_test.cpp
         ledger/base/fields_test.cpp
+        ledger/base/wide_variant_test.cpp
         ledger/base/json_writer_test.cpp
         ledger/base/keyed_hash_test.cpp
         ledger/rules/judge_test.cpp

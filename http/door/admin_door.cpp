@@ -150,16 +150,15 @@ asio::awaitable<Submitted> submit_whole(Sequencer& sequencer, const Tables& tabl
 }
 
 bool may_have_parts(const Command& command) {
-    return std::holds_alternative<SetCustomer>(command) ||
-           std::holds_alternative<CloseAccount>(command) ||
-           std::holds_alternative<AdoptCustomers>(command);
+    return holds_alternative<SetCustomer>(command) || holds_alternative<CloseAccount>(command) ||
+           holds_alternative<AdoptCustomers>(command);
 }
 
 // Returns the receipt of the last part, with the adoptions and warnings of all.
 asio::awaitable<Submitted> submit_in_parts(Sequencer& sequencer, const Tables& tables,
                                            std::unique_ptr<const Submission> asked) {
     Submission rest = *asked;
-    auto* const adopt = std::get_if<AdoptCustomers>(&rest.command);
+    auto* const adopt = get_if<AdoptCustomers>(&rest.command);
     if (adopt) rest.idempotency.reset();  // it is safe to repeat, and its results aren't stored
     std::vector<AdoptionResult> adoptions;
     ChangeWarnings warnings;
@@ -268,7 +267,7 @@ OrProblem<std::unique_ptr<Submission>> AdminDoor::submission(
     if (!submission->idempotency)
         return header_problem("Idempotency-Key", FieldProblem::malformed_header);
     // It takes several commands, and a repeat must finish what is left.
-    if (std::holds_alternative<Offboard>(submission->command)) submission->idempotency.reset();
+    if (holds_alternative<Offboard>(submission->command)) submission->idempotency.reset();
     return submission;
 }
 

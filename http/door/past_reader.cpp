@@ -73,7 +73,7 @@ std::optional<PastKey> PastReader::key_to_change(const KeyId& key) const {
     std::optional<PastKey> past = key_at(key, tables_.applied());
     if (!past || !past->state.quota() || past->use.last_seq <= past->state.seq) return past;
     const std::optional<PastEvent> last = history_.event(past->use.last_seq);
-    const auto* used = last ? std::get_if<KeysUsed>(&last->event.body) : nullptr;
+    const auto* used = last ? get_if<KeysUsed>(&last->event.body) : nullptr;
     past->is_last_charged = used && used->is_charge();
     return past;
 }
@@ -118,7 +118,7 @@ KeyId PastReader::created_key(const KeyId& asked, const Receipt& receipt) const 
     // The events of a new account come first, and those of its opening counts last.
     for (std::uint64_t i = receipt.events; i-- > 0;) {
         const std::optional<PastEvent> past = history_.event(receipt.first_seq + i);
-        if (const auto* created = past ? std::get_if<KeyCreated>(&past->event.body) : nullptr)
+        if (const auto* created = past ? get_if<KeyCreated>(&past->event.body) : nullptr)
             return created->key;
     }
     return asked;

@@ -12,7 +12,7 @@ namespace keyledger { inline namespace http {
 namespace {
 
 bool spans_workspaces(const Command& command) {
-    return std::visit(
+    return visit(
         []<class Kind>(const Kind&) {
             return OneOf<Kind, RevokeDigests, EraseValues, ChangeEdgeGroup, RemoveEdgeGroup,
                          Offboard>;
@@ -24,7 +24,7 @@ bool spans_workspaces(const Command& command) {
 
 std::optional<Duration> widening_deadline(const Command& command) {
     if (may_take_away(command)) return {};
-    return std::visit(
+    return visit(
         []<class Kind>(const Kind&) -> std::optional<Duration> {
             // A token is shown only once, and the client libraries give up after two seconds.
             if (OneOf<Kind, CreateKey, OpenSession, SignInPerson, SignInWorkload, CreateEdgeGroup>)
@@ -43,7 +43,7 @@ std::optional<Duration> widening_deadline(const Command& command) {
 std::string only_workspace_of(const Tables& tables, const Command& command) {
     if (spans_workspaces(command)) return {};
     const ReadGuard reading = tables.read();
-    return std::visit(
+    return visit(
         [&]<class Kind>([[maybe_unused]] const Kind& one) -> std::string {
             if constexpr (OneOf<Kind, CreateWorkspace, ChangeWorkspace>) {
                 return one.document.slug;
@@ -85,7 +85,7 @@ bool concerns_all_workspaces(const Tables& tables, const Command& command) {
             return false;
         }
     };
-    return spans_workspaces(command) || std::visit(is_about_gateway, command);
+    return spans_workspaces(command) || visit(is_about_gateway, command);
 }
 
 }}  // namespace keyledger::http

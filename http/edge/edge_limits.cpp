@@ -214,12 +214,12 @@ void EdgeLimits::send_reads() {
 
 void EdgeLimits::queue_changes(const std::vector<Command>& commands) {
     for (const Command& command : commands) {
-        if (const auto* ask = std::get_if<LeaseQuota>(&command)) {
+        if (const auto* ask = get_if<LeaseQuota>(&command)) {
             changes_.push_back(
                 {.key = ask->key, .number = ask->holder.number, .units = ask->units});
             continue;
         }
-        const auto& [key, holder, spent] = std::get<ReturnQuota>(command);
+        const auto& [key, holder, spent] = get<ReturnQuota>(command);
         changes_.push_back(
             {.key = key, .is_return = true, .number = holder.number, .units = spent});
     }

@@ -132,14 +132,14 @@ void FeedKeeper::take_frame(std::string_view frame, const FeedMessage& message) 
 // The feed doesn't tell when a former value is erased, so a replaced one must go too.
 void FeedKeeper::take_event(const Event& event) {
     bool outdates = false;
-    if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+    if (const auto* created = get_if<KeyCreated>(&event.body)) {
         has_personal_values_ |= states_personal_values(created->settings);
-    } else if (const auto* changed = std::get_if<KeyChanged>(&event.body)) {
+    } else if (const auto* changed = get_if<KeyChanged>(&event.body)) {
         has_personal_values_ |= states_personal_values(changed->after);
         // `before` is empty if the erasure has overtaken this event.
         outdates = states_personal_values(changed->before) ||
                    (has_personal_values_ && (changed->changed & disclosable_settings) != 0);
-    } else if (const auto* erased = std::get_if<ValuesErased>(&event.body)) {
+    } else if (const auto* erased = get_if<ValuesErased>(&event.body)) {
         outdates = !erased->keys.empty();
     }
     if (!outdates) return;

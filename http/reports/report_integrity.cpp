@@ -151,7 +151,7 @@ private:
             if (!receipt || receipt->index != seq) continue;
             const bool is_proved = TRY(is_of_this_history(check_receipt(*receipt, source_.keys)));
             const auto event = is_proved ? decode(*receipt->extra, {}) : std::nullopt;
-            if (const auto* rotated = event ? std::get_if<LogKeyRotated>(&event->body) : nullptr)
+            if (const auto* rotated = event ? get_if<LogKeyRotated>(&event->body) : nullptr)
                 rotations.push_back({seq, rotated->before, rotated->after});
         }
         return rotations;

@@ -16,13 +16,13 @@ namespace {
 
 std::string review_head_json(const ProvedReview& review, const std::string& checkpoint) {
     const Envelope &opening = review.opened.envelope, &closing = review.closed.envelope;
-    const auto& terms = std::get<ReviewOpened>(review.opened.body);
+    const auto& terms = get<ReviewOpened>(review.opened.body);
     std::string json;
     JsonWriter writer(json);
     writer.begin_object().field("name", "review").key("review").begin_object();
     writer.field("id", ledger::to_text(terms.review)).field("workspace", opening.workspace);
     write_review_terms(writer, terms);
-    write_review_counts(writer, std::get<ReviewClosed>(review.closed.body).counts);
+    write_review_counts(writer, get<ReviewClosed>(review.closed.body).counts);
     write_acting_party(writer.field("openedAt", opening.time).key("openedBy"), &opening);
     write_acting_party(writer.field("signedAt", closing.time).key("signedBy"), &closing);
     write_text_or_null(writer.key("reason"), closing.reason.value);

@@ -111,7 +111,7 @@ asio::awaitable<Caller> Authenticator::caller(Presented presented, std::string_v
         judged = judge_now(presented, scope, exchange, stale, limits);
     }
     if (auto* known = std::get_if<Caller>(&judged)) co_return std::move(*known);
-    Caller committed = co_await commit_use(presented, scope, exchange, std::get<UseKey>(judged));
+    Caller committed = co_await commit_use(presented, scope, exchange, get<UseKey>(judged));
     co_return committed;
 }
 

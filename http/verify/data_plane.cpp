@@ -169,7 +169,7 @@ std::optional<bool> DataPlane::admit_key_now(DataRoute route, std::string_view t
     auto judged = authenticator_.judge_now(presented_by(route, token, exchange.request),
                                            check_scope, exchange, StaleCaller::refused, limits);
     if (limits.must_wait()) return {};
-    if (auto* use = std::get_if<UseKey>(&judged)) {
+    if (auto* use = get_if<UseKey>(&judged)) {
         progress.caller_use = std::make_unique<UseKey>(std::move(*use));
         return {};
     }

@@ -39,7 +39,7 @@ NeededAccess no_scope_allows(const C&) {
 NeededAccess demand_of(const Command& command) {
     constexpr std::string_view keys = "keys:write", verify = "keys:verify",
                                workspaces = "workspaces:write", cluster = "cluster:write";
-    return std::visit(
+    return visit(
         [&]<class C>(const C& c) -> NeededAccess {
             if constexpr (OneOf<C, CreateWorkspace, ChangeWorkspace>)
                 return {{workspaces}, c.document.slug};
@@ -97,32 +97,32 @@ Result<void> require_own_scopes(const Authority& authority, const std::vector<st
 
 // Any administrator may sign in and out, whatever its scopes and workspace.
 bool signs_in_or_out(const Authority& authority, const Command& command) {
-    if (const auto* open = std::get_if<OpenSession>(&command))
+    if (const auto* open = get_if<OpenSession>(&command))
         return !(authority.is_link && open->is_link);
-    const auto* revoke = std::get_if<RevokeKey>(&command);
+    const auto* revoke = get_if<RevokeKey>(&command);
     return revoke && revoke->key == authority.key && authority.signed_in && !authority.is_link;
 }
 
 // Whether the event lets the key do anything that it couldn't do before.
 bool widens(const KeyState& key, const EventBody& body) {
-    return std::visit(
-        Overloaded{
-            [](const KeyRevoked&) { return false; },
-            [](const KeyRehashed&) { return false; },
-            [](const KeySuspended&) { return false; },
-            // A token that the key has already is stated again to end older ones.
-            [&](const KeyRotated& rotated) { return !find_secret(key, rotated.digest); },
-            [&](const KeyScoped& scoped) { return is_widened(key.scopes, scoped.after); },
-            [&](const KeyChanged& changed) {
-                return is_widened(key.settings, changed_settings(key.settings, changed));
-            },
-            []<class Fact>(const Fact&) {
-                static_assert(!OfOneKey<Fact> || OneOf<Fact, KeyCreated, KeyResumed, KeyCredited>,
-                              "say whether the event widens its key");
-                return true;
-            },
-        },
-        body);
+    return visit(Overloaded{
+                     [](const KeyRevoked&) { return false; },
+                     [](const KeyRehashed&) { return false; },
+                     [](const KeySuspended&) { return false; },
+                     // A token that the key has already is stated again to end older ones.
+                     [&](const KeyRotated& rotated) { return !find_secret(key, rotated.digest); },
+                     [&](const KeyScoped& scoped) { return is_widened(key.scopes, scoped.after); },
+                     [&](const KeyChanged& changed) {
+                         return is_widened(key.settings, changed_settings(key.settings, changed));
+                     },
+                     []<class Fact>(const Fact&) {
+                         static_assert(
+                             !OfOneKey<Fact> || OneOf<Fact, KeyCreated, KeyResumed, KeyCredited>,
+                             "say whether the event widens its key");
+                         return true;
+                     },
+                 },
+                 body);
 }
 
 // `stated` tells whether the request has the key's settings as fields, so that one can be blamed.
@@ -135,7 +135,7 @@ Result<void> require_own_restrictions(const Authority& authority, const Restrict
 
 Result<void> authorize_admin_key(const Circumstances& given, const Draft& event) {
     const Authority& authority = *given.authority;
-    if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+    if (const auto* created = get_if<KeyCreated>(&event.body)) {
         TRY(require_own_scopes(authority, created->scopes, "/scopes"));
         return require_own_restrictions(authority, restrictions_of(born({}, *created, {}).settings),
                                         true);
@@ -143,17 +143,17 @@ Result<void> authorize_admin_key(const Circumstances& given, const Draft& event)
     const KeyState& key = *given.state.key(event.stream.key);
     TRY(require_own_scopes(authority, key.scopes, ""));
     // An erasure keeps the blocks of those whom it revokes.
-    if (std::holds_alternative<KeyRevoked>(event.body) &&
-        !std::holds_alternative<EraseValues>(given.submission.command))
+    if (holds_alternative<KeyRevoked>(event.body) &&
+        !holds_alternative<EraseValues>(given.submission.command))
         TRY(require_right_to_revoke(given, key));
     if (!widens(key, event.body)) return {};
-    if (const auto* scoped = std::get_if<KeyScoped>(&event.body))
+    if (const auto* scoped = get_if<KeyScoped>(&event.body))
         TRY(require_own_scopes(authority, scoped->after, "/scopes"));
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    const auto* changed = get_if<KeyChanged>(&event.body);
     Restrictions after =
         restrictions_of(changed ? changed_settings(key.settings, *changed) : key.settings);
     // Credits come on top of the quota.
-    if (std::holds_alternative<KeyCredited>(event.body)) after.quota.reset();
+    if (holds_alternative<KeyCredited>(event.body)) after.quota.reset();
     return require_own_restrictions(authority, after, changed != nullptr);
 }
 
@@ -178,12 +178,12 @@ Result<void> authorize_event(const Circumstances& given, const Draft& event) {
     // Events of uses belong to `system`, whatever the keys in their rows.
     if (event.stream.kind == StreamKind::uses) return {};
     // Whoever shows a token could act as its key, and so end it.
-    const auto* leak = std::get_if<RevokeDigests>(&command);
+    const auto* leak = get_if<RevokeDigests>(&command);
     if (leak && leak->shown == Shown::tokens && authority.reaches(event.workspace)) return {};
     if (!signs_in_or_out(authority, command)) TRY(require_workspace(authority, event.workspace));
-    if (const auto* set = std::get_if<EdgeGroupSet>(&event.body))
+    if (const auto* set = get_if<EdgeGroupSet>(&event.body))
         return authorize_edge_group(given, *set);
-    if (const auto* set = std::get_if<IdentitySet>(&event.body))
+    if (const auto* set = get_if<IdentitySet>(&event.body))
         return authorize_identity(given, set->document);
     if (event.workspace != system_slug || event.stream.kind != StreamKind::key) return {};
     return authorize_admin_key(given, event);
@@ -220,10 +220,10 @@ Result<void> authorize_command(const Circumstances& given) {
     const KeyState* key = demand.key ? given.state.key(*demand.key) : nullptr;
     if (!key) return {};
     TRY(require_reach(given, *key));
-    if (is_sign_in(*key) && !std::holds_alternative<RevokeKey>(command))
+    if (is_sign_in(*key) && !holds_alternative<RevokeKey>(command))
         return Rejection{Refusal::is_session};
     // Its event is checked too, but the command may be refused first with advice to force it.
-    const auto* scoping = std::get_if<ScopeKey>(&command);
+    const auto* scoping = get_if<ScopeKey>(&command);
     if (!scoping || key->workspace != system_slug) return {};
     return require_own_scopes(authority, scoping->scopes, "/scopes");
 }
@@ -234,7 +234,7 @@ Result<void> authorize_events(const Circumstances& given, const Decision& decisi
         const Result<void> allowed = authorize_event(given, decision.events[i]);
         if (allowed) continue;
         Rejection rejection = allowed.error();
-        if (std::holds_alternative<ImportKeys>(given.submission.command))
+        if (holds_alternative<ImportKeys>(given.submission.command))
             rejection.pointer.insert(0, "/items/" + std::to_string(i));
         return rejection;
     }

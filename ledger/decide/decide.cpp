@@ -88,7 +88,7 @@ Result<Decision> decision_on(const Circumstances&, const RecordTablesDigest& com
 
 // Each command has its own overload of decision_on().
 Result<Decision> decide_command(const Circumstances& given) {
-    Result<Decision> decision = std::visit(
+    Result<Decision> decision = visit(
         [&](const auto& command) { return decision_on(given, command); }, given.submission.command);
     if (!decision) return decision;
     TRY(keep_membership(given, decision->events));
@@ -100,7 +100,7 @@ Result<Decision> decide_command(const Circumstances& given) {
 // These events follow from those that the caller may cause, so they need no authority of their own.
 void add_admission_events(const Circumstances& given, std::vector<Draft>& events) {
     end_invitations(given, events);
-    if (const auto* erase = std::get_if<EraseValues>(&given.submission.command))
+    if (const auto* erase = get_if<EraseValues>(&given.submission.command))
         keep_erased_blocks(given, *erase, events);
 }
 
@@ -108,8 +108,8 @@ void add_admission_events(const Circumstances& given, std::vector<Draft>& events
 // start that begins a new ledger comes before its FormatRaised: see NodeFormats::requests_since.
 bool may_decide(const LedgerView& state, const Command& command) {
     return state.formats().agreed >= ledger_format_oldest_written ||
-           std::holds_alternative<RaiseFormat>(command) ||
-           (std::holds_alternative<RecordStart>(command) && state.next_seq() == 0);
+           holds_alternative<RaiseFormat>(command) ||
+           (holds_alternative<RecordStart>(command) && state.next_seq() == 0);
 }
 
 }  // namespace
@@ -139,7 +139,7 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
         refusal.warnings = std::move(decision.warnings);
         return refusal;
     }
-    const auto* import = std::get_if<ImportKeys>(&submission.command);
+    const auto* import = get_if<ImportKeys>(&submission.command);
     if (import && import->is_dry_run) {
         decision.preview = preview_of_import(state, decision.events);
         decision.events.clear();

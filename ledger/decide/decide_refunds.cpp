@@ -68,7 +68,7 @@ std::uint64_t recorded_part(const Circumstances& given, const KeyState& key, con
                             std::uint64_t units, Timestamp since = {}) {
     UnitsQuestion question{.key = key.id, .since = since, .enough = units};
     // The question stays the same while other refunds lower `units`.
-    if (const auto* command = std::get_if<RefundKey>(&given.submission.command))
+    if (const auto* command = get_if<RefundKey>(&given.submission.command))
         question.enough = command->cost;
     // An account that the portal created has taken over the balance of the key that it names.
     const auto& founder = payer.settings.resource;
@@ -106,7 +106,7 @@ void lessen_resting_debt(const Circumstances& given, const KeyId& payer, const R
                          std::vector<Draft>& events) {
     if (part.units == 0) return;
     UseRow row = part.refund_row();
-    for (const UseRow& refund : std::get<KeysUsed>(events.front().body).rows)
+    for (const UseRow& refund : get<KeysUsed>(events.front().body).rows)
         if (refund.key == payer) row.balance = refund.balance;
     append_bills(given, payer, {std::move(row)}, events);
 }
@@ -147,7 +147,7 @@ Decision settled_refund(const Circumstances& given, const KeyState& customer,
     rows.push_back(std::move(own));
     Decision decision = billed(given, std::move(rows));
     decision.refunded_earlier = std::max(earlier, settlement.refunded_late());
-    UseRow& row = std::get<KeysUsed>(decision.events.front().body).rows.back();
+    UseRow& row = get<KeysUsed>(decision.events.front().body).rows.back();
     KeyUse replayed = given.state.use(customer.id);
     if (const auto& quota = customer.quota()) {
         evolve(replayed, row, &*quota, given.state.next_seq());
@@ -349,7 +349,7 @@ std::uint64_t recorded_part(const Circumstances& given, const KeyState& key,
 // Adds the meters to a refund of `cost`, which is the first of the events.
 Result<void> refund_meters(const Circumstances& given, const RefundKey& command,
                            std::vector<Draft>& events) {
-    std::vector<UseRow>& rows = std::get<KeysUsed>(events.front().body).rows;
+    std::vector<UseRow>& rows = get<KeysUsed>(events.front().body).rows;
     const KeyState& key = *given.state.key(command.key);
     const KeyState* customer = rows.back().billed ? given.state.key(rows.back().key) : nullptr;
     const std::optional<ShownCheck>& check = command.receipt;
@@ -406,7 +406,7 @@ RefundKey refund_of_rows(std::span<const UseRow> charged) {
 Result<Decision> decision_on(const Circumstances& given, const RefundKey& command) {
     Decision decision = TRY(refund_of_key(given, command));
     const KeyState& key = *given.state.key(command.key);
-    const std::uint64_t units = std::get<KeysUsed>(decision.events.front().body).rows[0].refunded;
+    const std::uint64_t units = get<KeysUsed>(decision.events.front().body).rows[0].refunded;
     const auto check = command.receipt ? std::optional(command.receipt->time) : std::nullopt;
     const KeyState* account =
         check ? account_of_check(given, key, *check) : account_of(given.state, key);

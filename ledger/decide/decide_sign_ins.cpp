@@ -154,7 +154,7 @@ Result<Decision> decision_on(const Circumstances& given, const SignInWorkload& c
         return Rejection{Refusal::too_many_exchanges};
     Draft session =
         TRY(identity_session(given, *workload, command.session, trust->session_lifetime));
-    std::get<KeyCreated>(session.body).settings.metadata = command.metadata;
+    get<KeyCreated>(session.body).settings.metadata = command.metadata;
     Decision decision = decision_by(*workload);
     decision.events.push_back(std::move(session));
     decision.events.push_back(sign_in_use(given, *workload, 0, !command.is_repeat));

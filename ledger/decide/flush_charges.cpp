@@ -25,7 +25,7 @@ namespace {
 constexpr std::size_t accounts_beside_keys_max = 64;
 
 std::vector<UseRow>& drafted_rows(Draft& event) {
-    return std::get<KeysUsed>(event.body).rows;
+    return get<KeysUsed>(event.body).rows;
 }
 
 // A flush has thousands of rows, but few different calendar windows.
@@ -134,7 +134,7 @@ public:
 private:
     void begin_event(std::size_t rows_max) {
         const Draft& first = events_.front();
-        KeysUsed used{.flush = std::get<KeysUsed>(first.body).flush, .rows = {}};
+        KeysUsed used{.flush = get<KeysUsed>(first.body).flush, .rows = {}};
         used.rows.reserve(rows_max);
         events_.push_back(
             {.workspace = first.workspace, .stream = first.stream, .body = std::move(used)});

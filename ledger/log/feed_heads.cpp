@@ -25,7 +25,7 @@ std::string reached_workspace(const std::optional<Resource>& resource) {
 
 SystemKeyReach reach_after(SystemKeyReach reach, const Event& event) {
     const EventBody& body = event.body;
-    if (const auto* created = std::get_if<KeyCreated>(&body)) {
+    if (const auto* created = get_if<KeyCreated>(&body)) {
         const std::optional<Resource>& resource = created->settings.resource;
         if (is_identity(created->origin)) return {false, std::string(identity_mark)};
         // Their sessions need no entry. In old ledgers, other sessions could be unbound later.
@@ -33,9 +33,9 @@ SystemKeyReach reach_after(SystemKeyReach reach, const Event& event) {
         return {is_only_for_checks(created->scopes), reached_workspace(resource)};
     }
     if (reach.workspace == identity_mark) return reach;
-    if (const auto* scoped = std::get_if<KeyScoped>(&body))
+    if (const auto* scoped = get_if<KeyScoped>(&body))
         reach.only_verifies = is_only_for_checks(scoped->after);
-    const auto* changed = std::get_if<KeyChanged>(&body);
+    const auto* changed = get_if<KeyChanged>(&body);
     if (changed && changed->has(Setting::resource))
         reach.workspace = reached_workspace(changed->after.resource);
     return reach;
@@ -75,7 +75,7 @@ bool apply_system_key(FeedHeads& feeds, const Event& event, const Digest& leaf) 
     const SystemKeyReach after = reach_after(before, event);
     if (after != SystemKeyReach{}) feeds.system_keys.emplace(key, after);
 
-    const bool is_new = std::holds_alternative<KeyCreated>(event.body);
+    const bool is_new = holds_alternative<KeyCreated>(event.body);
     bool has_moved = false;
     for (auto& [id, feed] : feeds.groups) {
         const bool had = feed.scope->has_system_key(before);
@@ -117,14 +117,13 @@ bool FeedScope::has_system_key(const SystemKeyReach& reach) const {
 }
 
 bool FeedScope::has_event(const Event& event) const {
-    if (event.envelope.stream.kind == StreamKind::key ||
-        std::holds_alternative<PlanSet>(event.body))
+    if (event.envelope.stream.kind == StreamKind::key || holds_alternative<PlanSet>(event.body))
         return has_workspace(event.envelope.workspace);
-    if (const auto* changed = std::get_if<WorkspaceChanged>(&event.body))
+    if (const auto* changed = get_if<WorkspaceChanged>(&event.body))
         return changed->after.slug == system_slug || has_workspace(changed->after.slug);
-    if (std::holds_alternative<TokenKeySet>(event.body)) return true;
+    if (holds_alternative<TokenKeySet>(event.body)) return true;
     // An erasure doesn't name the workspaces of its keys, so an excerpt may be empty.
-    const auto* erased = std::get_if<ValuesErased>(&event.body);
+    const auto* erased = get_if<ValuesErased>(&event.body);
     return erased != nullptr && std::ranges::any_of(erased->keys, [this](const ErasedKey& key) {
                return (key.lost & disclose) != 0;
            });
@@ -155,13 +154,13 @@ bool FeedHeads::apply(const Event& event, const Digest& leaf) {
         return apply_key_event(envelope.workspace, envelope.seq, leaf);
     }
     if (envelope.stream.kind != StreamKind::ledger) return false;
-    if (const auto* set = std::get_if<EdgeGroupSet>(&event.body))
+    if (const auto* set = get_if<EdgeGroupSet>(&event.body))
         return set_feed_scope(groups, *set, envelope.seq, leaf);
-    if (const auto* sealed = std::get_if<FeedSealed>(&event.body)) {
+    if (const auto* sealed = get_if<FeedSealed>(&event.body)) {
         note_feed_seal(groups, *sealed, envelope.seq);
         return true;
     }
-    const bool is_erasure = std::holds_alternative<ValuesErased>(event.body);
+    const bool is_erasure = holds_alternative<ValuesErased>(event.body);
     return extend_feeds(groups, envelope.seq, leaf,
                         is_erasure ? FeedForm::excerpt : FeedForm::whole,
                         [&](const FeedScope& scope) { return scope.has_event(event); });

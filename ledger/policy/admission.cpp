@@ -27,7 +27,7 @@ Author author_of(const LedgerView& state, const std::optional<Envelope>& envelop
     if (author.key->seq < author.seq) return author;
     for (const Event& event :
          state.history().life_cycle(author.key->id).value_or(std::vector<Event>())) {
-        const auto* scoped = std::get_if<KeyScoped>(&event.body);
+        const auto* scoped = get_if<KeyScoped>(&event.body);
         if (!scoped || event.envelope.seq < author.seq) continue;
         author.scopes = scoped->before;
         break;
@@ -49,10 +49,10 @@ Author blocker_of(const LedgerView& state, const KeyState& key) {
     std::vector<Envelope> blocks;
     bool is_unused = false;  // a deliberate suspension replaces the server's
     for (const Event& event : state.history().life_cycle(key.id).value_or(std::vector<Event>())) {
-        const auto* suspended = std::get_if<KeySuspended>(&event.body);
-        if (suspended ? is_unused : std::holds_alternative<KeyResumed>(event.body)) blocks.clear();
+        const auto* suspended = get_if<KeySuspended>(&event.body);
+        if (suspended ? is_unused : holds_alternative<KeyResumed>(event.body)) blocks.clear();
         if (suspended) is_unused = suspended->unused;
-        if (suspended || (key.revoked_at && std::holds_alternative<KeyRevoked>(event.body)))
+        if (suspended || (key.revoked_at && holds_alternative<KeyRevoked>(event.body)))
             blocks.push_back(event.envelope);
     }
     if (blocks.empty()) return {};
@@ -197,7 +197,7 @@ Result<void> require_right_to_revoke(const Circumstances& given, const KeyState&
     if (!is_unclaimed_invitation(key)) return {};
     if (key.is_suspended_deliberately()) TRY(require_right_to_readmit(given, key));
     // A leaver's access must end, whoever asks.
-    if (std::holds_alternative<Offboard>(given.submission.command)) return {};
+    if (holds_alternative<Offboard>(given.submission.command)) return {};
     for (const RoleRule& rule : outranked_rules(given, key))
         if (const std::string* scope = first_lacking(given.authority->scopes, rule.scopes))
             return Rejection{Refusal::would_widen, "", {to_text(key.id), *scope}};
@@ -276,8 +276,8 @@ bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& ss
 void end_invitations(const Circumstances& given, std::vector<Draft>& events) {
     std::set<KeyId> ended;
     for (const Draft& event : events) {
-        const bool ends = std::holds_alternative<KeyRevoked>(event.body) ||
-                          std::holds_alternative<KeySuspended>(event.body);
+        const bool ends = holds_alternative<KeyRevoked>(event.body) ||
+                          holds_alternative<KeySuspended>(event.body);
         if (!ends || event.workspace != system_slug) continue;
         if (!is_sign_in(*given.state.key(event.stream.key))) ended.insert(event.stream.key);
     }

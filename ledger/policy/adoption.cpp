@@ -63,7 +63,7 @@ public:
             write_moves(late_);
             // Somebody who signs up isn't billed for earlier, free use.
             if (held_.account || is_from_keys_ ||
-                std::holds_alternative<AdoptCustomers>(given_.submission.command))
+                holds_alternative<AdoptCustomers>(given_.submission.command))
                 opening_bill(given_, customer_, with_spent_credits(use), held_.keys,
                              decision_.events);
         }

@@ -22,7 +22,7 @@ UseRow row_after_drafts(const Circumstances& given, const KeyId& account,
     row.prev_seq = use.last_seq;
     for (std::size_t i = 0; i < events.size(); ++i) {
         if (events[i].stream.key == account) row.prev_seq = given.state.next_seq() + i;
-        const auto* used = std::get_if<KeysUsed>(&events[i].body);
+        const auto* used = get_if<KeysUsed>(&events[i].body);
         if (!used) continue;
         for (const UseRow& earlier : used->rows) {
             if (earlier.key != account) continue;
@@ -74,7 +74,7 @@ void append_bills(const Circumstances& given, const KeyId& payer, std::vector<Us
             chain = row_after_drafts(given, payer, events);
             events.push_back(on_uses_stream(system_slug, KeysUsed{}));
         }
-        UseRow& row = std::get<KeysUsed>(events.back().body).rows.emplace_back(std::move(rows[i]));
+        UseRow& row = get<KeysUsed>(events.back().body).rows.emplace_back(std::move(rows[i]));
         row.key = payer;
         row.secret_version = key ? key->secrets.back().version : 1;
         row.first = row.last = given.now;

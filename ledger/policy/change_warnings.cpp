@@ -173,28 +173,28 @@ ChangeWarnings warnings_of_events(const Circumstances& given, std::span<const Dr
     for (const Draft& event : events) {
         const WorkspaceState* workspace = given.state.workspace(event.workspace);
         if (!workspace) continue;
-        if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+        if (const auto* created = get_if<KeyCreated>(&event.body)) {
             KeyState blank;
             blank.environment = created->environment;
             blank.origin = created->origin;
             warn_of_key(warnings, *workspace, blank, created->settings, all_settings);
-        } else if (const auto* changed = std::get_if<KeyChanged>(&event.body)) {
+        } else if (const auto* changed = get_if<KeyChanged>(&event.body)) {
             if (const KeyState* key = given.state.key(changed->key))
                 warn_of_key(warnings, *workspace, *key, changed->after, changed->changed);
-        } else if (const auto* revoked = std::get_if<KeyRevoked>(&event.body)) {
+        } else if (const auto* revoked = get_if<KeyRevoked>(&event.body)) {
             if (event.workspace != system_slug) continue;
             const KeyState* key = given.state.key(revoked->key);
             const auto rules = key ? outranked_rules(given, *key) : std::vector<RoleRule>();
             if (!rules.empty())
                 warnings.push_back({WarningKind::rule_takes_over,
                                     {to_text(revoked->key), rule_text(rules.front())}});
-        } else if (const auto* set = std::get_if<PlanSet>(&event.body)) {
+        } else if (const auto* set = get_if<PlanSet>(&event.body)) {
             if (set->action == PlanAction::deleted) continue;
             const PlanTerms before = set->action == PlanAction::created ? PlanTerms{} : set->before;
             const PlanUsers users = given.state.plan_users(event.workspace, set->slug);
             warnings =
                 warnings_of_plan(before, set->after, static_cast<std::uint64_t>(users.accounts));
-        } else if (const auto* edited = std::get_if<WorkspaceChanged>(&event.body)) {
+        } else if (const auto* edited = get_if<WorkspaceChanged>(&event.body)) {
             warnings = warnings_of_workspace(edited->before, edited->after);
         }
     }

@@ -72,22 +72,22 @@ std::map<KeyId, KeyState> customers_to_settle(const Circumstances& given,
         const KeyState* key = given.state.key(id);
         return key && key->is_account() ? &customers.try_emplace(id, *key).first->second : nullptr;
     };
-    if (const auto* start = std::get_if<StartNextPlans>(&given.submission.command))
+    if (const auto* start = get_if<StartNextPlans>(&given.submission.command))
         std::ranges::for_each(start->customers, add);
     const bool has_rows = std::ranges::any_of(
-        events, [](const Draft& event) { return std::holds_alternative<KeysUsed>(event.body); });
+        events, [](const Draft& event) { return holds_alternative<KeysUsed>(event.body); });
     for (const Draft& event : events) {
         KeyState* key = nullptr;
-        if (const auto* set = std::get_if<PlanSet>(&event.body)) {
+        if (const auto* set = get_if<PlanSet>(&event.body)) {
             add_plan_customers(given, event.workspace, *set, customers);
-        } else if (const auto* changed = std::get_if<KeyChanged>(&event.body)) {
+        } else if (const auto* changed = get_if<KeyChanged>(&event.body)) {
             if ((changed->changed & terms) != 0) key = add(changed->key);
             if (key) key->settings = changed_settings(key->settings, *changed);
-        } else if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+        } else if (const auto* created = get_if<KeyCreated>(&event.body)) {
             // After an opening bill, only a balance can say that the built-in meters are unused.
             if (has_rows && created->settings.customer_since)
                 key = &(customers[created->key] = born({}, *created, {}));
-        } else if (std::holds_alternative<KeyCredited>(event.body)) {
+        } else if (holds_alternative<KeyCredited>(event.body)) {
             add(event.stream.key);
         }
         if (key) resolve_plan(*key, plans_of(given, event.workspace));
@@ -439,10 +439,10 @@ void CustomerMeters::follow_refund(std::span<const Draft> events) {
     std::vector<UnitChange> refunds;
     Timestamp freed_since = Timestamp::max();
     for (const Draft& event : events) {
-        const auto* recounted = std::get_if<QuotaRecounted>(&event.body);
+        const auto* recounted = get_if<QuotaRecounted>(&event.body);
         if (recounted && recounted->of_key == customer_.id)
             meter.balance.credits = recounted->credits;
-        const auto* used = std::get_if<KeysUsed>(&event.body);
+        const auto* used = get_if<KeysUsed>(&event.body);
         if (!used) continue;
         for (const UseRow& row : used->rows) {
             if (!row.billed || is_trade(*row.billed) || paid_units_of(row).total() >= 0) continue;
@@ -599,7 +599,7 @@ void settle_meters(const Circumstances& given, std::vector<Draft>& events) {
         CustomerMeters meters(given, customer, use);
         if (is_new) meters.open_built_in();
         for (const Draft& event : events) {
-            const auto* credited = std::get_if<KeyCredited>(&event.body);
+            const auto* credited = get_if<KeyCredited>(&event.body);
             if (!credited || credited->key != id) continue;
             const std::string_view meter = credited->meter;
             meters.credit(meter.empty() ? cost_meter : meter, credited->net_units());

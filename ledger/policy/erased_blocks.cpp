@@ -149,7 +149,7 @@ void keep_erased_blocks(const Circumstances& given, const EraseValues& command,
         if (!is_active_person(person, given.now)) continue;
         for (const KeyState& earlier : erased_people(state, uninvited_metadata(person))) {
             const KeyState& record = *state.key(block_partner(earlier.id));
-            auto& erased = std::get<ValuesErased>(events.front().body);
+            auto& erased = get<ValuesErased>(events.front().body);
             erased.keys.push_back({.key = record.id,
                                    .from = record.created_seq,
                                    .until = state.next_seq(),
@@ -159,9 +159,8 @@ void keep_erased_blocks(const Circumstances& given, const EraseValues& command,
     std::vector<Draft> records;
     for (const KeyId& id : blocks_to_keep(people, state.identity().document, given.now))
         add_block_record(given, *state.key(id), records);
-    const auto place = std::ranges::find_if_not(events, [](const Draft& event) {
-        return std::holds_alternative<ValuesErased>(event.body);
-    });
+    const auto place = std::ranges::find_if_not(
+        events, [](const Draft& event) { return holds_alternative<ValuesErased>(event.body); });
     events.insert(place, records.begin(), records.end());
 }
 

@@ -75,7 +75,7 @@ Result<std::map<std::string, KeyId>> create_imported_customers(const Circumstanc
 ImportPreview preview_of_import(const LedgerView& state, std::span<const Draft> events) {
     ImportPreview preview;
     for (const Draft& event : events) {
-        const auto* created = std::get_if<KeyCreated>(&event.body);
+        const auto* created = get_if<KeyCreated>(&event.body);
         if (created && created->origin == Origin::account)
             preview.new_customers.push_back(created->settings.owner.value);
         if (created && is_created_for_customer(state, *created)) ++preview.keys_of_customers;

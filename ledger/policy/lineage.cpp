@@ -25,13 +25,13 @@ std::vector<Handover> handovers_in(const KeyRecords& records, std::span<const Ev
             all.push_back({principal_of(records, event.envelope.actor), moment});
             return all.size() - 1;
         };
-        if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+        if (const auto* created = get_if<KeyCreated>(&event.body)) {
             working[created->digest] = add();
-        } else if (const auto* changed = std::get_if<KeyChanged>(&event.body)) {
+        } else if (const auto* changed = get_if<KeyChanged>(&event.body)) {
             if (changed->has(Setting::trust)) add();
-        } else if (const auto* rehashed = std::get_if<KeyRehashed>(&event.body)) {
+        } else if (const auto* rehashed = get_if<KeyRehashed>(&event.body)) {
             working[rehashed->digest] = 0;
-        } else if (const auto* rotated = std::get_if<KeyRotated>(&event.body)) {
+        } else if (const auto* rotated = get_if<KeyRotated>(&event.body)) {
             for (auto token = working.begin(); token != working.end();) {
                 std::optional<LedgerMoment>& until = all.at(token->second).until;
                 if (!until || rotated->older_valid_until < until->time)

@@ -23,11 +23,11 @@ public:
     }
 
     Result<void> check(Draft& event) {
-        if (auto* created = std::get_if<KeyCreated>(&event.body)) {
+        if (auto* created = get_if<KeyCreated>(&event.body)) {
             TRY(check_new(event.workspace, *created));
             return check_plan(event.workspace, created->settings.plan);
         }
-        auto* changed = std::get_if<KeyChanged>(&event.body);
+        auto* changed = get_if<KeyChanged>(&event.body);
         const KeyState* key = changed ? given_.state.key(changed->key) : nullptr;
         if (!key) return {};
         if (!key->is_customer()) TRY(check_plan(event.workspace, changed->after.plan));
@@ -38,7 +38,7 @@ public:
     void prepend_to(std::vector<Draft>& events) {
         if (first_.empty()) return;
         for (Draft& event : events) {
-            auto* used = std::get_if<KeysUsed>(&event.body);
+            auto* used = get_if<KeysUsed>(&event.body);
             if (!used) continue;
             for (UseRow& row : used->rows)
                 if (row.prev_seq >= given_.state.next_seq()) row.prev_seq += first_.size();
@@ -64,7 +64,7 @@ private:
         // The customer's own plan would restrict nothing now, and hold the key back after an
         // upgrade.
         std::string& plan = created.settings.plan;
-        if (!plan.empty() && std::holds_alternative<CreateKey>(given_.submission.command) &&
+        if (!plan.empty() && holds_alternative<CreateKey>(given_.submission.command) &&
             plan == plan_of_customer(slug, tidied(owner)))
             plan.clear();
         return {};
@@ -168,11 +168,10 @@ private:
 Result<void> keep_membership(const Circumstances& given, std::vector<Draft>& events) {
     const Command& command = given.submission.command;
     // These establish the rule for an owner.
-    if (std::holds_alternative<SetCustomer>(command) ||
-        std::holds_alternative<AdoptCustomers>(command))
+    if (holds_alternative<SetCustomer>(command) || holds_alternative<AdoptCustomers>(command))
         return {};
     MembershipKeeper keeper(given);
-    const auto* import = std::get_if<ImportKeys>(&command);
+    const auto* import = get_if<ImportKeys>(&command);
     if (import) TRY(keeper.bring_customers(*import));
     for (std::size_t i = 0; i < events.size(); ++i) {
         if (events[i].workspace == system_slug) continue;

@@ -14,7 +14,7 @@ namespace {
 
 QuotaLimit quota_of_new(const Circumstances& given, const Draft& created) {
     KeySettings settings;
-    assign_settings(settings, std::get<KeyCreated>(created.body).settings, limit_settings);
+    assign_settings(settings, get<KeyCreated>(created.body).settings, limit_settings);
     return *with_plan_limits(settings, plans_of(given, created.workspace)).quota;
 }
 

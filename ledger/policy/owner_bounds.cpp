@@ -62,7 +62,7 @@ bool is_created_in_portal(const Circumstances& given, const KeyState& key) {
 
 Result<void> require_portal_command(const Circumstances& given, const Command& command) {
     const OwnerBounds& bounds = *given.customer();
-    return std::visit(
+    return visit(
         Overloaded{
             [&](const CreateKey& create) { return require_portal_fields(given, create); },
             [&](const RotateKey& rotate) { return require_portal_rotation(given, rotate.grace); },
@@ -130,7 +130,7 @@ KeyState key_created_by(const Circumstances& given, const Draft& created) {
     envelope.workspace = created.workspace;
     envelope.time = given.now;
     envelope.stream_revision = 1;
-    KeyState key = born(envelope, std::get<KeyCreated>(created.body), {});
+    KeyState key = born(envelope, get<KeyCreated>(created.body), {});
     resolve_plan(key, plans_of(given, created.workspace));
     return key;
 }

@@ -62,7 +62,7 @@ void continue_rate_window(const Circumstances& given, std::span<const KeyState> 
     open_rate_window(given, key.id, places, events);
     // A light edge allows its share of a new key's limit without asking for the count.
     if (places < rate->limit || given.state.edges().running.empty()) return;
-    StatedSettings& settings = std::get<KeyCreated>(events.front().body).settings;
+    StatedSettings& settings = get<KeyCreated>(events.front().body).settings;
     const Timestamp next_window = std::min(window_end(given.now, rate->window), end_of(key));
     settings.not_before = std::max(settings.not_before, std::optional(next_window));
 }

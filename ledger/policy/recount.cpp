@@ -280,15 +280,15 @@ void state_paid_debt(const Circumstances& given, KeyCredited& credited) {
 // recount doesn't see that, so stating a whole balance would undo it.
 bool is_balance_drafted(const KeyId& key, std::span<const Draft> events) {
     return std::ranges::any_of(events, [&](const Draft& event) {
-        if (const auto* used = std::get_if<KeysUsed>(&event.body))
+        if (const auto* used = get_if<KeysUsed>(&event.body))
             return std::ranges::count(used->rows, key, &UseRow::key) > 0;
-        return std::holds_alternative<KeyCredited>(event.body) && event.stream.key == key;
+        return holds_alternative<KeyCredited>(event.body) && event.stream.key == key;
     });
 }
 
 void recount_changed_key(const Circumstances& given, std::size_t place,
                          std::vector<Draft>& events) {
-    auto& changed = std::get<KeyChanged>(events[place].body);  // until an event is appended
+    auto& changed = get<KeyChanged>(events[place].body);  // until an event is appended
     if (!changed.changes_quota()) return;
     const QuotaChange change{given.now, given.state.next_seq(), changed.quota_before(),
                              changed.quota_after(), changed.after.quota.has_value()};
@@ -384,27 +384,27 @@ void recount_quotas(const Circumstances& given, std::vector<Draft>& events) {
     const Command& command = given.submission.command;
     const std::size_t drafted = events.size();
     for (std::size_t i = 0; i < drafted; ++i) {
-        if (std::holds_alternative<KeyChanged>(events[i].body)) {
-            if (!std::holds_alternative<RecountPlanUsers>(command))
+        if (holds_alternative<KeyChanged>(events[i].body)) {
+            if (!holds_alternative<RecountPlanUsers>(command))
                 recount_changed_key(given, i, events);
-        } else if (auto* credited = std::get_if<KeyCredited>(&events[i].body)) {
+        } else if (auto* credited = get_if<KeyCredited>(&events[i].body)) {
             state_paid_debt(given, *credited);
-        } else if (std::holds_alternative<PlanSet>(events[i].body)) {
+        } else if (holds_alternative<PlanSet>(events[i].body)) {
             const Draft event = events[i];  // appending moves the original
-            recount_plan(given, event.workspace, std::get<PlanSet>(event.body), events);
+            recount_plan(given, event.workspace, get<PlanSet>(event.body), events);
         }
     }
     // Credits, and units that come back from a lease, pay a customer's debt too.
-    const auto* credit = std::get_if<CreditKey>(&command);
-    if (drafted == 0 || !(credit || std::holds_alternative<ReturnQuota>(command) ||
-                          std::holds_alternative<ReclaimQuota>(command)))
+    const auto* credit = get_if<CreditKey>(&command);
+    if (drafted == 0 || !(credit || holds_alternative<ReturnQuota>(command) ||
+                          holds_alternative<ReclaimQuota>(command)))
         return;
-    if (credit && !std::get<KeyCredited>(events[0].body).meter.empty()) return;
+    if (credit && !get<KeyCredited>(events[0].body).meter.empty()) return;
     const KeyState* payer = given.state.key(credit ? credit->key : *key_of_lease(events[0].body));
     KeyUse use = given.state.use(payer->id);
     for (const Draft& event : events) {
-        if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) evolve(use, *leased);
-        if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) evolve(use, *returned);
+        if (const auto* leased = get_if<QuotaLeased>(&event.body)) evolve(use, *leased);
+        if (const auto* returned = get_if<QuotaReturned>(&event.body)) evolve(use, *returned);
     }
     pay_customers_debt(given, payer, payer->quota(), use, events, credit ? credit->units : 0);
 }

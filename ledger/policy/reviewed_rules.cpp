@@ -7,13 +7,13 @@
 namespace keyledger { inline namespace ledger {
 
 bool ReviewedRules::add(const Event& event) {
-    const auto* identity = std::get_if<IdentitySet>(&event.body);
-    const auto* group = std::get_if<EdgeGroupSet>(&event.body);
+    const auto* identity = get_if<IdentitySet>(&event.body);
+    const auto* group = get_if<EdgeGroupSet>(&event.body);
     if (!identity && !group) return false;
     if (identity) evolve(identity_, event.envelope.seq, *identity);
     if (group) evolve(edges_, event.envelope, *group);
     std::erase_if(in_force_, [&](const auto& older) {
-        const auto* other = std::get_if<EdgeGroupSet>(&older.second);
+        const auto* other = get_if<EdgeGroupSet>(&older.second);
         return group ? other && other->group == group->group : !other;
     });
     if (!group || !group->removes()) in_force_.emplace(event.envelope.seq, event.body);
@@ -30,7 +30,7 @@ std::vector<RuleEvent> ReviewedRules::events() const {
 bool ReviewedRules::exceeds(const ReviewedRules& seen) const {
     return is_widened(seen.identity_.document, identity_.document) ||
            std::ranges::any_of(in_force_, [&](const auto& rule) {
-               const auto* set = std::get_if<EdgeGroupSet>(&rule.second);
+               const auto* set = get_if<EdgeGroupSet>(&rule.second);
                return set && is_widened(seen.edges_.find_group(set->group), *set);
            });
 }

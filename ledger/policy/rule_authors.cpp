@@ -30,14 +30,14 @@ bool role_grants_more(const RoleRule& rule, const RoleRule& other) {
 
 void RuleAuthors::add(const Event& event) {
     const std::uint64_t seq = event.envelope.seq;
-    if (const auto* identity = std::get_if<IdentitySet>(&event.body)) {
+    if (const auto* identity = get_if<IdentitySet>(&event.body)) {
         SsoSettings sso = identity->document.sso.value_or(SsoSettings{});
         set_provider(seq, sso);
         set_roles(seq, sso.roles);
         set_issuers(seq, identity->document);
         sso_ = std::move(sso);
         document_ = identity->document;
-    } else if (const auto* group = std::get_if<EdgeGroupSet>(&event.body)) {
+    } else if (const auto* group = get_if<EdgeGroupSet>(&event.body)) {
         // Rotating a group's token doesn't change its rule.
         EdgeGroupSet terms = *group;
         terms.token = no_group_token;

@@ -30,7 +30,7 @@ public:
         // Readers must see a new format before anything that needs it.
         if (format_of(event_.body) > std::max(quota_leases_format, state_.formats->agreed))
             change(state_.formats, event_, *state_.nodes);
-        std::visit([this](const auto& fact) { this->on(fact); }, event_.body);
+        visit([this](const auto& fact) { this->on(fact); }, event_.body);
         // A wrong clock shows as a jump, and retention pauses after one.
         if (envelope_.seq > 0 && envelope_.time - previous >= time_jump_min) {
             state_.retention.edit().jumped_at = envelope_.time;

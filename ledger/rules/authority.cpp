@@ -179,8 +179,7 @@ Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace,
 bool is_within_workspace(const Event& event, std::string_view workspace) {
     if (event.envelope.workspace != workspace) return false;
     if (workspace != system_slug) return true;
-    return std::visit([]<class Fact>(const Fact&) { return Fact::event_kind.confined; },
-                      event.body);
+    return visit([]<class Fact>(const Fact&) { return Fact::event_kind.confined; }, event.body);
 }
 
 }}  // namespace keyledger::ledger

@@ -1,6 +1,7 @@
 #pragma once
 // What the ledger is asked to do. Each is imperative, and may be refused.
 
+#include "ledger/base/wide_variant.hpp"
 #include "ledger/rules/authority.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/member_node.hpp"
@@ -555,31 +556,23 @@ struct CloseReview {
     std::vector<std::uint64_t> rule_edits{};
 };
 
-using AnyCommand =
-    std::variant<CreateWorkspace, ChangeWorkspace, CreateKey, ImportKeys, ScopeKey, ChangeKey,
-                 RotateKey, RetireSecrets, SuspendKey, ResumeKey, RevokeKey, RevokeKeys,
-                 RevokeDigests, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
-                 SealStreamHeads, RotateLogKey, RecordTablesDigest, AddNode, RemoveNode, LeaseQuota,
-                 ReturnQuota, SetRetention, SummarizeUsage, RemoveDetails, ConfirmArchive,
-                 EraseValues, FinishErasure, CreateWebhook, ChangeWebhook, RemoveWebhook,
-                 RaiseNotices, StateDeliveries, ChargeKey, CreditKey, OpenSession, RehashKeys,
-                 CreateEdgeGroup, ChangeEdgeGroup, RemoveEdgeGroup, StartEdge, StopEdge, ForgetEdge,
-                 RecordEdgeUses, SealFeeds, SetIdentity, SignInPerson, SignInWorkload,
-                 OpenReview, DecideReview, CloseReview, RefundKey, CreatePlan, ChangePlan,
-                 StartNextPlans, RecountPlanUsers, Offboard, RaiseFormat, RecordSettings,
-                 DeletePlan, SetTokenKey, HandleUnusedKeys, UpdateKeys, AcceptHistory,
-                 PostStatements, ReclaimQuota, SetCustomer, CloseAccount, AdoptCustomers>;
+struct AnyCommand
+    : TypeList<CreateWorkspace, ChangeWorkspace, CreateKey, ImportKeys, ScopeKey, ChangeKey,
+               RotateKey, RetireSecrets, SuspendKey, ResumeKey, RevokeKey, RevokeKeys,
+               RevokeDigests, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
+               SealStreamHeads, RotateLogKey, RecordTablesDigest, AddNode, RemoveNode, LeaseQuota,
+               ReturnQuota, SetRetention, SummarizeUsage, RemoveDetails, ConfirmArchive,
+               EraseValues, FinishErasure, CreateWebhook, ChangeWebhook, RemoveWebhook,
+               RaiseNotices, StateDeliveries, ChargeKey, CreditKey, OpenSession, RehashKeys,
+               CreateEdgeGroup, ChangeEdgeGroup, RemoveEdgeGroup, StartEdge, StopEdge, ForgetEdge,
+               RecordEdgeUses, SealFeeds, SetIdentity, SignInPerson, SignInWorkload, OpenReview,
+               DecideReview, CloseReview, RefundKey, CreatePlan, ChangePlan, StartNextPlans,
+               RecountPlanUsers, Offboard, RaiseFormat, RecordSettings, DeletePlan, SetTokenKey,
+               HandleUnusedKeys, UpdateKeys, AcceptHistory, PostStatements, ReclaimQuota,
+               SetCustomer, CloseAccount, AdoptCustomers> {};
 
-// Copied and destroyed in command.cpp, for the reason that EventBody has.
-struct Command : AnyCommand {
-    using AnyCommand::AnyCommand;
-    Command();
-    Command(const Command&);
-    Command(Command&&) noexcept;
-    Command& operator=(const Command&);
-    Command& operator=(Command&&) noexcept;
-    ~Command();
-};
+using Command = WideVariant<AnyCommand>;
+extern template class WideVariant<AnyCommand>;
 
 // A check that was answered with yes may be answered with no after it: no node may go on with yes
 // when this is answered.

@@ -20,26 +20,22 @@ constexpr EventKind checked_kind() {
 }
 
 template <class... Facts>
-const EventKind& kind_among(const std::variant<Facts...>& body) {
+const EventKind& kind_among(TypeList<Facts...> /*list*/, std::size_t index) {
     static constexpr std::array kinds{checked_kind<Facts>()...};
-    return kinds.at(body.index());
+    return kinds.at(index);
 }
 
 }  // namespace
 
-EventBody::EventBody() = default;
-EventBody::EventBody(const EventBody&) = default;
-EventBody::EventBody(EventBody&&) noexcept = default;
-EventBody& EventBody::operator=(const EventBody&) = default;
-EventBody& EventBody::operator=(EventBody&&) noexcept = default;
-EventBody::~EventBody() = default;
+template class WideVariant<AnyFact>;
 
 bool operator==(const EventBody& one, const EventBody& other) {
-    return static_cast<const AnyFact&>(one) == static_cast<const AnyFact&>(other);
+    const auto is_same = [&]<class Fact>(const Fact& fact) { return fact == other.as<Fact>(); };
+    return one.index() == other.index() && visit(is_same, one);
 }
 
 const EventKind& event_kind_of(const EventBody& body) {
-    return kind_among(body);
+    return kind_among(AnyFact{}, body.index());
 }
 
 std::string_view type_name(const EventBody& body) {
@@ -47,7 +43,7 @@ std::string_view type_name(const EventBody& body) {
 }
 
 const KeyId* key_of(const EventBody& body) {
-    return std::visit(
+    return visit(
         [](const auto& fact) -> const KeyId* {
             if constexpr (OfOneKey<std::decay_t<decltype(fact)>>)
                 return &fact.key;
@@ -58,15 +54,15 @@ const KeyId* key_of(const EventBody& body) {
 }
 
 const KeyId* key_of_lease(const EventBody& body) {
-    if (const auto* recounted = std::get_if<QuotaRecounted>(&body)) return &recounted->of_key;
-    if (const auto* leased = std::get_if<QuotaLeased>(&body)) return &leased->of_key;
-    if (const auto* returned = std::get_if<QuotaReturned>(&body)) return &returned->of_key;
+    if (const auto* recounted = get_if<QuotaRecounted>(&body)) return &recounted->of_key;
+    if (const auto* leased = get_if<QuotaLeased>(&body)) return &leased->of_key;
+    if (const auto* returned = get_if<QuotaReturned>(&body)) return &returned->of_key;
     return nullptr;
 }
 
 std::string_view plan_given_by(const EventBody& body) {
-    if (const auto* created = std::get_if<KeyCreated>(&body)) return created->settings.plan;
-    if (const auto* changed = std::get_if<KeyChanged>(&body)) return changed->after.plan;
+    if (const auto* created = get_if<KeyCreated>(&body)) return created->settings.plan;
+    if (const auto* changed = get_if<KeyChanged>(&body)) return changed->after.plan;
     return {};
 }
 

@@ -4,6 +4,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/sparse.hpp"
 #include "ledger/base/time.hpp"
+#include "ledger/base/wide_variant.hpp"
 #include "ledger/rules/edge_facts.hpp"
 #include "ledger/rules/event_kind.hpp"
 #include "ledger/rules/identity.hpp"
@@ -420,32 +421,22 @@ struct QuotaRecounted {
     friend bool operator==(const QuotaRecounted&, const QuotaRecounted&) = default;
 };
 
-using AnyFact =
-    std::variant<WorkspaceCreated, WorkspaceChanged, KeyCreated, KeyScoped, KeyChanged, KeyRotated,
-                 KeySuspended, KeyResumed, KeyRevoked, KeysUsed, UsageGap, LedgerStarted,
-                 LedgerStopped, HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
-                 NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
-                 DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished, WebhookSet,
-                 NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed, EdgeGroupSet,
-                 EdgeStarted, EdgeStopped, UsageReported, FeedSealed, IdentitySet,
-                 ReviewOpened, ReviewListed, ReviewDecided, ReviewClosed,
-                 TokenKeySet, PlanSet, StatementsPosted, RequestAnswered,
-                 FormatRaised, SettingsStated, QuotaRecounted, EventRemoved>;
+struct AnyFact
+    : TypeList<WorkspaceCreated, WorkspaceChanged, KeyCreated, KeyScoped, KeyChanged, KeyRotated,
+               KeySuspended, KeyResumed, KeyRevoked, KeysUsed, UsageGap, LedgerStarted,
+               LedgerStopped, HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
+               NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
+               DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished, WebhookSet,
+               NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed, EdgeGroupSet, EdgeStarted,
+               EdgeStopped, UsageReported, FeedSealed, IdentitySet, ReviewOpened, ReviewListed,
+               ReviewDecided, ReviewClosed, TokenKeySet, PlanSet, StatementsPosted, RequestAnswered,
+               FormatRaised, SettingsStated, QuotaRecounted, EventRemoved> {};
 // All but EventRemoved, the last one.
-inline constexpr std::size_t stored_kinds = std::variant_size_v<AnyFact> - 1;
+inline constexpr std::size_t stored_kinds = AnyFact::size - 1;
 
-// Copied, compared and destroyed in event.cpp: for so many alternatives that is long, and each file
-// that holds an event would have it compiled again.
-struct EventBody : AnyFact {
-    using AnyFact::AnyFact;
-    EventBody();
-    EventBody(const EventBody&);
-    EventBody(EventBody&&) noexcept;
-    EventBody& operator=(const EventBody&);
-    EventBody& operator=(EventBody&&) noexcept;
-    ~EventBody();
-    friend bool operator==(const EventBody&, const EventBody&);
-};
+using EventBody = WideVariant<AnyFact>;
+extern template class WideVariant<AnyFact>;
+bool operator==(const EventBody& one, const EventBody& other);
 
 // A fact of one key's stream.
 template <class Fact>

@@ -78,30 +78,30 @@ void assign_born(KeyState& key, const Envelope& envelope, const KeyCreated& crea
 
 void evolve(KeyState& key, const Event& event, const Digest& leaf) {
     const Timestamp time = event.envelope.time;
-    std::visit(Overloaded{
-                   [&](const KeyScoped& scoped) { key.scopes = scoped.after; },
-                   [&](const KeyChanged& changed) {
-                       assign_settings(key.settings, changed.after, changed.changed);
-                   },
-                   [&](const KeyRotated& rotated) { rotate(key, rotated, time); },
-                   [&](const KeyRehashed& rehashed) { rehash(key, rehashed); },
-                   [&](const KeySuspended& suspended) {
-                       key.suspended_at = time;
-                       key.is_suspended_as_unused = suspended.unused;
-                   },
-                   [&](const KeyResumed&) {
-                       key.suspended_at.reset();
-                       key.is_suspended_as_unused = false;
-                   },
-                   [&](const KeyRevoked&) { key.revoked_at = time; },
-                   [](const KeyCredited&) {},
-                   [](const KeyCreated&) { assert(false && "a key is created once"); },
-                   []<class Fact>(const Fact&) {
-                       static_assert(!OfOneKey<Fact>, "say what the event does to its key");
-                       assert(false && "an event of a key's stream");
-                   },
-               },
-               event.body);
+    visit(Overloaded{
+              [&](const KeyScoped& scoped) { key.scopes = scoped.after; },
+              [&](const KeyChanged& changed) {
+                  assign_settings(key.settings, changed.after, changed.changed);
+              },
+              [&](const KeyRotated& rotated) { rotate(key, rotated, time); },
+              [&](const KeyRehashed& rehashed) { rehash(key, rehashed); },
+              [&](const KeySuspended& suspended) {
+                  key.suspended_at = time;
+                  key.is_suspended_as_unused = suspended.unused;
+              },
+              [&](const KeyResumed&) {
+                  key.suspended_at.reset();
+                  key.is_suspended_as_unused = false;
+              },
+              [&](const KeyRevoked&) { key.revoked_at = time; },
+              [](const KeyCredited&) {},
+              [](const KeyCreated&) { assert(false && "a key is created once"); },
+              []<class Fact>(const Fact&) {
+                  static_assert(!OfOneKey<Fact>, "say what the event does to its key");
+                  assert(false && "an event of a key's stream");
+              },
+          },
+          event.body);
     key.revision = event.envelope.stream_revision;
     key.seq = event.envelope.seq;
     key.head = leaf;
@@ -112,7 +112,7 @@ void evolve(KeyUse& use, const KeyState& before, const Event& event) {
     const Timestamp time = event.envelope.time;
     const auto& old_quota = before.quota();
     const bool is_over = !old_quota || is_window_over(*old_quota, use.quota_window, time);
-    if (const auto* credited = std::get_if<KeyCredited>(&event.body)) {
+    if (const auto* credited = get_if<KeyCredited>(&event.body)) {
         if (!credited->meter.empty()) return;
         // A debt that has ended with its window must not eat into the credit.
         const std::uint64_t spent = use.quota_spent;
@@ -128,7 +128,7 @@ void evolve(KeyUse& use, const KeyState& before, const Event& event) {
         use.credits += credited->net_units();
         return;
     }
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    const auto* changed = get_if<KeyChanged>(&event.body);
     if (changed && changed->changes_quota())
         carry_counts(use, old_quota, changed->quota_after(), time, changed->window);
 }
@@ -160,18 +160,18 @@ void evolve(KeyUse& use, const QuotaRecounted& recounted) {
 }
 
 void evolve(WorkspaceState& workspace, const Event& event) {
-    if (const auto* set = std::get_if<TokenKeySet>(&event.body)) {
+    if (const auto* set = get_if<TokenKeySet>(&event.body)) {
         workspace.token_key = set->public_key;  // the document and its revision stay
         return;
     }
     const Envelope& envelope = event.envelope;
-    if (const auto* set = std::get_if<PlanSet>(&event.body))
+    if (const auto* set = get_if<PlanSet>(&event.body))
         return evolve(workspace.plans, *set, envelope.seq, envelope.time);
-    if (const auto* created = std::get_if<WorkspaceCreated>(&event.body)) {
+    if (const auto* created = get_if<WorkspaceCreated>(&event.body)) {
         workspace.document = created->document;
         workspace.created_at = envelope.time;
     } else {
-        const auto* changed = std::get_if<WorkspaceChanged>(&event.body);
+        const auto* changed = get_if<WorkspaceChanged>(&event.body);
         assert(changed);
         workspace.document = changed->after;
     }

@@ -37,7 +37,7 @@ std::string lost_history_request_id(const LostHistory& lost) {
 
 std::optional<LostHistory> lost_history_in(const Event& event) {
     constexpr std::uint64_t year_10000_ms = 253'402'300'800'000;  // RFC 3339 ends here
-    const auto* gap = std::get_if<UsageGap>(&event.body);
+    const auto* gap = get_if<UsageGap>(&event.body);
     if (!gap || gap->node != 0) return {};
     LostHistory lost{.cause = LossCause::recovery,
                      .kept = event.envelope.seq,

@@ -68,7 +68,7 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
 }
 
 std::uint32_t format_of(const EventBody& body) {
-    return std::visit([](const auto& fact) { return format_of(fact); }, body);
+    return visit([](const auto& fact) { return format_of(fact); }, body);
 }
 
 std::uint32_t format_of(const FormatRaised& raised) {

@@ -95,7 +95,7 @@ bool operator==(const OpenReviews& left, const OpenReviews& right) {
 }
 
 const ReviewId* review_of(const EventBody& body) {
-    return std::visit(
+    return visit(
         []<class Fact>([[maybe_unused]] const Fact& fact) -> const ReviewId* {
             if constexpr (OfReview<Fact>) return &fact.review;
             return nullptr;
@@ -104,38 +104,37 @@ const ReviewId* review_of(const EventBody& body) {
 }
 
 const Erasable* stated_name(const EventBody& body) {
-    if (const auto* created = std::get_if<KeyCreated>(&body)) return &created->settings.name;
-    const auto* changed = std::get_if<KeyChanged>(&body);
+    if (const auto* created = get_if<KeyCreated>(&body)) return &created->settings.name;
+    const auto* changed = get_if<KeyChanged>(&body);
     return changed && changed->has(Setting::name) ? &changed->after.name : nullptr;
 }
 
 std::optional<std::string> review_misfit(const Review* open, const Event& event) {
-    if (const auto* opened = std::get_if<ReviewOpened>(&event.body)) {
+    if (const auto* opened = get_if<ReviewOpened>(&event.body)) {
         if (open) return "opens a review that is open already";
         if (opened->as_of >= event.envelope.seq) return "lists keys as of a later event";
         return {};
     }
     if (!open || open->workspace != event.envelope.workspace)
         return "refers to a review that is not open";
-    if (const auto* listed = std::get_if<ReviewListed>(&event.body))
-        return list_misfit(*open, *listed);
+    if (const auto* listed = get_if<ReviewListed>(&event.body)) return list_misfit(*open, *listed);
     if (!open->has_whole_list()) return "follows an incomplete list";
     const KeyId* person = acting_person(event.envelope);
-    if (const auto* decided = std::get_if<ReviewDecided>(&event.body))
+    if (const auto* decided = get_if<ReviewDecided>(&event.body))
         return decision_misfit(*open, *decided, person);
-    return closing_misfit(*open, std::get<ReviewClosed>(event.body), person);
+    return closing_misfit(*open, get<ReviewClosed>(event.body), person);
 }
 
 void evolve(Review& review, const Event& event) {
-    if (const auto* opened = std::get_if<ReviewOpened>(&event.body)) {
+    if (const auto* opened = get_if<ReviewOpened>(&event.body)) {
         review = {.id = opened->review,
                   .workspace = event.envelope.workspace,
                   .due_at = opened->due_at,
                   .count = opened->count};
-    } else if (const auto* listed = std::get_if<ReviewListed>(&event.body)) {
+    } else if (const auto* listed = get_if<ReviewListed>(&event.body)) {
         for (const KeyRevision& item : listed->items)
             review.items.push_back({.id = item.id, .listed_revision = item.revision});
-    } else if (const auto* decided = std::get_if<ReviewDecided>(&event.body)) {
+    } else if (const auto* decided = get_if<ReviewDecided>(&event.body)) {
         review.decisions = decided->number;
         for (const KeyDecision& decision : decided->items) {
             ReviewItem& item =
@@ -149,7 +148,7 @@ void evolve(Review& review, const Event& event) {
 
 void evolve(OpenReviews& reviews, const Event& event) {
     const ReviewId& id = *review_of(event.body);
-    if (std::holds_alternative<ReviewClosed>(event.body)) {
+    if (holds_alternative<ReviewClosed>(event.body)) {
         reviews.by_id.erase(id);
         return;
     }

@@ -116,13 +116,13 @@ inline PaidUnits traded_units(const UseRow& row) {
 
 // Empty unless the event is a KeysUsed.
 inline std::span<const UseRow> rows_of(const Event& event) {
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     return used ? used->rows : std::span<const UseRow>();
 }
 
 // The row of the key or account that the event charges or refunds. Null for any other event.
 inline const UseRow* charged_row(const Event& event) {
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     // Later in a command, a charge opens a new account with what its keys had used already.
     const bool is_charge = used && used->is_charge() && event.envelope.command_events > 0;
     return is_charge ? &used->rows.front() : nullptr;

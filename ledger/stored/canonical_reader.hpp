@@ -6,6 +6,7 @@
 // valid target: the first word that has not been read. One pass therefore both checks and reads.
 
 #include "ledger/base/sparse.hpp"
+#include "ledger/base/wide_variant.hpp"
 #include "ledger/stored/wire.hpp"
 #include "ledger/values/erasable.hpp"
 #include "ledger/values/meter_codec.hpp"
@@ -15,7 +16,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace ledger { namespace wire {
@@ -85,13 +85,15 @@ private:
         }
     }
 
-    template <std::size_t TagBit, class... Cases>
-    bool read_case(Union<TagBit, Cases...> type, std::size_t tag, Pointer from, auto& out) {
+    template <std::size_t TagBit, class... Cases, class Types>
+    bool read_case(Union<TagBit, Cases...> type, std::size_t tag, Pointer from,
+                   WideVariant<Types>& out) {
         const auto read_as = [&]<class Case>(Case schema) {
             constexpr std::size_t index = decltype(type)::template tag_of<Case>;
             if (tag != index) return false;
-            auto* held = std::get_if<index>(&out);
-            return read(schema, from, held ? *held : out.template emplace<index>());
+            using Type = Types::template At<index>;
+            Type* held = get_if<Type>(&out);
+            return read(schema, from, held ? *held : out.template emplace<Type>());
         };
         return require_known(tag < sizeof...(Cases)) && (read_as(Cases{}) || ...);
     }

@@ -4,6 +4,7 @@
 // elements of a list have the size of the largest. Empty values are null pointers.
 
 #include "ledger/base/sparse.hpp"
+#include "ledger/base/wide_variant.hpp"
 #include "ledger/stored/wire.hpp"
 #include "ledger/values/erasable.hpp"
 #include "ledger/values/identifiers.hpp"
@@ -13,7 +14,6 @@
 #include <cstring>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace ledger { namespace wire {
@@ -149,11 +149,12 @@ private:
     template <Struct Schema>
     void write(Schema, std::size_t, const Absent&) {}
 
-    template <std::size_t TagBit, class... Cases>
-    void write(Union<TagBit, Cases...> type, std::size_t from, const auto& variant) {
+    template <std::size_t TagBit, class... Cases, class Types>
+    void write(Union<TagBit, Cases...> type, std::size_t from, const WideVariant<Types>& variant) {
         assert(variant.index() < sizeof...(Cases));
         const auto write_as = [&]<class Case>(Case schema) {
-            const auto* held = std::get_if<decltype(type)::template tag_of<Case>>(&variant);
+            constexpr std::size_t index = decltype(type)::template tag_of<Case>;
+            const auto* held = get_if<typename Types::template At<index>>(&variant);
             if (held) write(schema, from, *held);
         };
         (write_as(Cases{}), ...);

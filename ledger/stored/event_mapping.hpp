@@ -85,7 +85,7 @@ static_assert(decltype(schema::Event::body)::Type::case_count == stored_kinds,
 
 // A key's event stores its key only as its stream, and no other event has such a stream.
 bool map_stream(const Stream& stream, auto& body) {
-    return std::visit(
+    return visit(
         [&]<class Fact>(Fact& fact) {
             if constexpr (OfOneKey<Fact>)
                 return stream.kind == StreamKind::key && derive(fact.key, stream.key);

@@ -461,7 +461,7 @@ std::optional<UsesOfKey> uses_of_key(std::string_view stored, const KeyId& key,
     if (is_packed(stored))
         return packed_uses_of_key(ByteReader(stored.substr(packed_frame.size())), key, number);
     const std::optional<Event> event = decode(stored, std::string_view());
-    const auto* used = event ? std::get_if<KeysUsed>(&event->body) : nullptr;
+    const auto* used = event ? get_if<KeysUsed>(&event->body) : nullptr;
     if (!used) return {};
     UsesOfKey uses{.recorded_at = event->envelope.time};
     for (const UseRow& row : used->rows)

@@ -63,21 +63,21 @@ template <class AnyEvent, class Visit>
 void each_erasable(AnyEvent& event, Visit visit) {
     visit(Place{Ordinal::actor_address}, event.envelope.actor.address);
     visit(Place{Ordinal::reason}, event.envelope.reason);
-    if (auto* created = std::get_if<KeyCreated>(&event.body)) {
+    if (auto* created = get_if<KeyCreated>(&event.body)) {
         visit(Place{Ordinal::name}, created->settings.name);
         visit(Place{Ordinal::owner}, created->settings.owner);
         visit(Place{Ordinal::metadata}, created->settings.metadata);
-    } else if (auto* changed = std::get_if<KeyChanged>(&event.body)) {
+    } else if (auto* changed = get_if<KeyChanged>(&event.body)) {
         visit(Place{Ordinal::name}, changed->after.name);
         visit(Place{Ordinal::owner}, changed->after.owner);
         visit(Place{Ordinal::metadata}, changed->after.metadata);
         visit(Place{Ordinal::name_before}, changed->before.name);
         visit(Place{Ordinal::owner_before}, changed->before.owner);
         visit(Place{Ordinal::metadata_before}, changed->before.metadata);
-    } else if (auto* used = std::get_if<KeysUsed>(&event.body)) {
+    } else if (auto* used = get_if<KeysUsed>(&event.body)) {
         std::uint32_t row = 0;
         for (auto& use : used->rows) visit(Place{Ordinal::row_address, row++}, use.address);
-    } else if (auto* set = std::get_if<WebhookSet>(&event.body)) {
+    } else if (auto* set = get_if<WebhookSet>(&event.body)) {
         visit(Place{Ordinal::url}, set->url);
     }
 }

@@ -59,7 +59,7 @@ void append_cloud_event(std::string& out, const Event& event, const Digest& leaf
         writer.field("authtype", identity->kind == Origin::person ? "user" : "service_account")
             .field("authid", to_text(identity->id));
     } else if (is_anonymous(event)) {
-        const auto& request = std::get<RequestAnswered>(event.body);
+        const auto& request = get<RequestAnswered>(event.body);
         const bool has_none = request.credential == "none" || request.credential == "unknown";
         writer.field("authtype", has_none ? "unauthenticated" : "unknown");
     } else {

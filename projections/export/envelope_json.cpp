@@ -13,7 +13,7 @@ void write_identity(JsonWriter& writer, const ActingIdentity& identity) {
 
 bool is_anonymous(const Event& event) {
     return event.envelope.actor.kind != ActorKind::admin_key &&
-           std::holds_alternative<RequestAnswered>(event.body);
+           holds_alternative<RequestAnswered>(event.body);
 }
 
 void write_actor(JsonWriter& writer, const Actor& actor, bool anonymous) {

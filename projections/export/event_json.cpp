@@ -27,7 +27,7 @@ constexpr std::uint32_t redacted_settings = personal_settings | bit_of(Setting::
 
 // Whether it has a customer's refunds or payments of meters that an earlier event has caused.
 bool continues_meters(const Event& event) {
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     return used && event.envelope.command_events == 0 && used->flush.number == 0 &&
            std::ranges::all_of(used->rows, [](const UseRow& row) { return !!row.billed; }) &&
            std::ranges::any_of(used->rows, [](auto& row) { return !row.meters->uses.empty(); });
@@ -54,7 +54,7 @@ public:
         write_text_or_null(writer_.key("requestId"), envelope.request_id);
         erasable("reason", envelope.reason, "/reason");
         writer_.key("data").begin_object();
-        std::visit([&](const auto& body) { members(body); }, event.body);
+        visit([&](const auto& body) { members(body); }, event.body);
         if (continues_meters(event)) writer_.field("continues", true);
         if (const auto lost = lost_history_in(event)) write_loss(*lost);
         writer_.end_object();
@@ -534,9 +534,9 @@ private:
 void redact(Event& event) {
     clear_erasable_values(event);
     if (auto& identity = event.envelope.actor.identity) identity->name.clear();
-    if (auto* used = std::get_if<KeysUsed>(&event.body)) {
+    if (auto* used = get_if<KeysUsed>(&event.body)) {
         for (UseRow& row : used->rows) row.resource.clear();
-    } else if (auto* read = std::get_if<HistoryRead>(&event.body)) {
+    } else if (auto* read = get_if<HistoryRead>(&event.body)) {
         read->filter.clear();
     }
 }

@@ -88,7 +88,7 @@ Activity activity_of(const RequestAnswered& request) {
 }
 
 Activity activity_of(const EventBody& body) {
-    return std::visit(
+    return visit(
         Overloaded{
             [](const WorkspaceCreated&) { return created; },
             [](const OneOf<WorkspaceChanged, IdentitySet> auto&) { return updated; },
@@ -158,14 +158,14 @@ Ending ending_of(const KeysUsed& used) {
 }
 
 Ending ending_of(const EventBody& body) {
-    if (const auto* used = std::get_if<KeysUsed>(&body)) return ending_of(*used);
-    if (const auto* gap = std::get_if<UsageGap>(&body)) {
+    if (const auto* used = get_if<KeysUsed>(&body)) return ending_of(*used);
+    if (const auto* gap = get_if<UsageGap>(&body)) {
         return {.status = failure,
                 .severity = low,
                 .detail = gap->node == 0 ? "a restore or recovery may have lost events of any type"
                                          : "some checks may not have been recorded"};
     }
-    const auto* request = std::get_if<RequestAnswered>(&body);
+    const auto* request = get_if<RequestAnswered>(&body);
     if (!request || !request->is_refused()) return {};
     return {.status = failure, .severity = low, .code = request->cause};
 }
@@ -173,7 +173,7 @@ Ending ending_of(const EventBody& body) {
 // The address that the event came from. Nothing if its checks came from several.
 std::optional<std::string_view> source_address(const Event& event) {
     std::optional<std::string_view> shared;
-    if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
+    if (const auto* used = get_if<KeysUsed>(&event.body)) {
         for (const UseRow& row : used->rows) {
             if (row.count == 0) continue;
             if (shared && *shared != row.address.value) return {};
@@ -285,9 +285,9 @@ private:
     }
 
     void write_class_members() {
-        if (const auto* used = std::get_if<KeysUsed>(&event_.body)) {
+        if (const auto* used = get_if<KeysUsed>(&event_.body)) {
             write_checks(*used);
-        } else if (const auto* request = std::get_if<RequestAnswered>(&event_.body)) {
+        } else if (const auto* request = get_if<RequestAnswered>(&event_.body)) {
             write_request(*request);
         } else if (activity_.in.uid == entity_management.uid) {
             write_entity();
@@ -324,7 +324,7 @@ private:
         const KeyId* key = key_of(event_.body);
         std::string uid = key ? to_text(*key) : event_.envelope.workspace;
         std::string_view type = key ? "API Key" : "Workspace";
-        if (const auto* set = std::get_if<PlanSet>(&event_.body)) {
+        if (const auto* set = get_if<PlanSet>(&event_.body)) {
             uid += '/' + set->slug;
             type = "Plan";
         }

@@ -28,14 +28,14 @@ void write_reviewed_rules(JsonWriter& writer, const ReviewedRules& rules) {
     if (rules.in_force().empty()) return;
     writer.field("rulesAsOf", rules.in_force().rbegin()->first).key("rules").begin_array();
     for (const auto& [seq, body] : rules.in_force()) {
-        if (const auto* group = std::get_if<EdgeGroupSet>(&body)) {
+        if (const auto* group = get_if<EdgeGroupSet>(&body)) {
             writer.begin_object().field("kind", "edge_group").field("name", group->name);
             write_texts(writer.key("workspaces"), group->workspaces);
             write_texts(writer.key("disclose"), disclosed_names(group->disclose));
             writer.end_object();
             continue;
         }
-        const IdentityDocument& document = std::get<IdentitySet>(body).document;
+        const IdentityDocument& document = get<IdentitySet>(body).document;
         if (document.sso) write_sign_on_rules(writer, *document.sso);
         for (const TrustedIssuer& one : document.issuers)
             writer.begin_object().field("kind", "issuer").field("name", one.issuer).end_object();

@@ -215,7 +215,7 @@ std::optional<std::vector<AccessItem>> KeyWalk::go_on(std::size_t events_max) {
         if (key_.revision > 0) pass_other_events(seq);
         pass_time(past->event.envelope.time, seq);
         replay_event(key_, *past);
-        const auto* changed = std::get_if<KeyChanged>(&past->event.body);
+        const auto* changed = get_if<KeyChanged>(&past->event.body);
         const bool renames =
             changed && (changed->has(Setting::name) || changed->has(Setting::owner));
         judge(seq, renames ? AccessRuns::Names::changed : AccessRuns::Names::kept);

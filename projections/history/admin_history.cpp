@@ -43,7 +43,7 @@ void add_seqs_of(AdminHistory::Seqs& seqs, const std::map<std::uint64_t, Value>&
 }  // namespace
 
 void replay_event(KeyState& key, const PastEvent& past) {
-    if (const auto* created = std::get_if<KeyCreated>(&past.event.body))
+    if (const auto* created = get_if<KeyCreated>(&past.event.body))
         key = born(past.event.envelope, *created, past.leaf);
     else
         evolve(key, past.event, past.leaf);
@@ -74,9 +74,9 @@ bool AdminHistory::read_on(std::uint64_t seq) {
         next_seq_ = at.value_or(seq) + 1;
         const std::optional<PastEvent> past = at ? read(*at) : std::nullopt;
         if (!past) continue;
-        if (const auto* set = std::get_if<IdentitySet>(&past->event.body))
+        if (const auto* set = get_if<IdentitySet>(&past->event.body))
             evolve(identities_.emplace(*at, identities_.rbegin()->second).first->second, *at, *set);
-        if (const auto* set = std::get_if<EdgeGroupSet>(&past->event.body)) {
+        if (const auto* set = get_if<EdgeGroupSet>(&past->event.body)) {
             Edges& edges = edges_.emplace(*at, edges_.rbegin()->second).first->second;
             evolve(edges, past->event.envelope, *set);
         }

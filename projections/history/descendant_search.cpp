@@ -20,8 +20,8 @@ constexpr std::size_t descent_events_per_step = 256;
 
 std::string_view how_exposed(const Event& event) {
     if (event.envelope.request_id.starts_with(portal_request_prefix)) return "portal";
-    if (std::holds_alternative<KeyRotated>(event.body)) return "rotated";
-    const auto* created = std::get_if<KeyCreated>(&event.body);
+    if (holds_alternative<KeyRotated>(event.body)) return "rotated";
+    const auto* created = get_if<KeyCreated>(&event.body);
     if (!created) return "edited";
     if (created->origin == Origin::person) return "invited";
     return created->origin == Origin::imported ? "imported" : "created";
@@ -44,9 +44,9 @@ bool keeps_added_scope(const KeyState& key, const KeyScoped& edit) {
 }
 
 bool stays_widened(const KeyState& key, const EventBody& edit) {
-    if (const auto* scoped = std::get_if<KeyScoped>(&edit)) return keeps_added_scope(key, *scoped);
-    const auto* changed = std::get_if<KeyChanged>(&edit);
-    if (!changed) return std::holds_alternative<KeyResumed>(edit) && !key.suspended_at;
+    if (const auto* scoped = get_if<KeyScoped>(&edit)) return keeps_added_scope(key, *scoped);
+    const auto* changed = get_if<KeyChanged>(&edit);
+    if (!changed) return holds_alternative<KeyResumed>(edit) && !key.suspended_at;
     KeyChanged undone = *changed;
     std::swap(undone.before, undone.after);
     const KeySettings before = changed_settings(key.settings, undone);
@@ -151,26 +151,25 @@ bool DescendantSearch::step() {
 
 void DescendantSearch::look_at(const Event& event) {
     std::optional<Exposure> exposure = exposure_in(event);
-    if (const auto* webhook = std::get_if<WebhookSet>(&event.body))
-        look_at_webhook(*webhook, exposure);
-    if (const auto* group = std::get_if<EdgeGroupSet>(&event.body)) {
+    if (const auto* webhook = get_if<WebhookSet>(&event.body)) look_at_webhook(*webhook, exposure);
+    if (const auto* group = get_if<EdgeGroupSet>(&event.body)) {
         const bool is_new = groups_.insert(group->group).second;
         if (exposure) exposure->how = is_new ? "created" : "rotated";
         if (group->token != Digest{}) group_tokens_.try_emplace(group->token, exposure);
     }
-    if (const auto* identity = std::get_if<IdentitySet>(&event.body); identity && follows_rules_) {
+    if (const auto* identity = get_if<IdentitySet>(&event.body); identity && follows_rules_) {
         authors_.add(event);
         look_at_sign_on(event.envelope.seq, identity->document.sso, exposure);
     }
     if (!exposure || event.envelope.workspace != system_slug) return;
     if (const KeyId* id = key_of(event.body)) look_at_admin(*id, *exposure);
-    const bool may_widen = std::holds_alternative<KeyScoped>(event.body) ||
-                           std::holds_alternative<KeyChanged>(event.body) ||
-                           std::holds_alternative<KeyResumed>(event.body);
+    const bool may_widen = holds_alternative<KeyScoped>(event.body) ||
+                           holds_alternative<KeyChanged>(event.body) ||
+                           holds_alternative<KeyResumed>(event.body);
     if (may_widen && *key_of(event.body) != question_.ancestor)
         admin_edits_.emplace_back(event.body, *exposure);
-    if (const auto* added = std::get_if<NodeAdded>(&event.body)) nodes_[added->node] = *exposure;
-    if (std::holds_alternative<IdentitySet>(event.body))
+    if (const auto* added = get_if<NodeAdded>(&event.body)) nodes_[added->node] = *exposure;
+    if (holds_alternative<IdentitySet>(event.body))
         identity_edits_.push_back({.kind = DescendantKind::identity_edit, .exposure = *exposure});
 }
 
@@ -227,8 +226,8 @@ std::optional<Exposure> DescendantSearch::admission_of(const KeyId& person) {
     is_unreadable_ = is_unreadable_ || !events;
     if (!events) return {};
     for (const Event& event : *events) {
-        const auto* created = std::get_if<KeyCreated>(&event.body);
-        const auto* scoped = std::get_if<KeyScoped>(&event.body);
+        const auto* created = get_if<KeyCreated>(&event.body);
+        const auto* scoped = get_if<KeyScoped>(&event.body);
         const auto later = rules_.upper_bound(event.envelope.seq);
         if ((!created && !scoped) || later == rules_.begin()) continue;
         if (principal_of(records, event.envelope.actor) != person) continue;

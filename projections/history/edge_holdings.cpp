@@ -57,7 +57,7 @@ bool EdgeHoldings::read_on() {
                 this->note_erasure(past->event.envelope.seq);
         };
         const ReadWatch reads;
-        if (past) std::visit(take, past->event.body);
+        if (past) visit(take, past->event.body);
         is_stuck_ = reads.has_failed();
         if (is_stuck_) break;
         next_seq_ = seq ? *seq + 1 : end;

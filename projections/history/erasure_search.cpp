@@ -22,7 +22,7 @@ constexpr std::size_t records_searched_per_step = 256;
 constexpr std::size_t records_skimmed_per_step = 4096;
 
 std::string record_id_of(const Event& event) {
-    if (const auto* set = std::get_if<WebhookSet>(&event.body)) return to_text(set->webhook);
+    if (const auto* set = get_if<WebhookSet>(&event.body)) return to_text(set->webhook);
     const KeyId* key = key_of(event.body);
     return key ? to_text(*key) : std::string();
 }
@@ -32,7 +32,7 @@ bool can_work(const KeyState& key, Timestamp now) {
 }
 
 bool is_current_url(const Tables& tables, const Event& event, const PersonalValue& value) {
-    const auto* set = std::get_if<WebhookSet>(&event.body);
+    const auto* set = get_if<WebhookSet>(&event.body);
     if (!set || value.name != "url") return false;
     const auto webhooks = tables.webhooks();
     const auto found = webhooks->find(set->webhook);
@@ -433,18 +433,18 @@ bool ErasureSearch::is_of_subject(const Event& event, const LeafLinks& links,
                                   const PersonalValue& value) const {
     const Envelope& envelope = event.envelope;
     if (value.name == "actorAddress") {
-        if (std::holds_alternative<RequestAnswered>(event.body) &&
+        if (holds_alternative<RequestAnswered>(event.body) &&
             taken_.contains({.key = envelope.actor.id}, links.seq))
             return true;
-        const auto* created = std::get_if<KeyCreated>(&event.body);
+        const auto* created = get_if<KeyCreated>(&event.body);
         const bool signs_in = created && is_sign_in(envelope.workspace, created->settings.resource);
         return credentials_.contains({.key = envelope.actor.id}, links.seq) ||
                (signs_in && credentials_.contains({.key = created->key}, links.seq));
     }
-    if (const auto* set = std::get_if<WebhookSet>(&event.body))
+    if (const auto* set = get_if<WebhookSet>(&event.body))
         return set->webhook == subject_.webhook && !is_current_url(tables_, event, value);
     // A reason that also covers other owners' keys stays, as it does after a bulk revocation.
-    if (const auto* decided = std::get_if<ReviewDecided>(&event.body)) {
+    if (const auto* decided = get_if<ReviewDecided>(&event.body)) {
         return std::ranges::all_of(decided->items, [&](const KeyDecision& item) {
             return taken_.contains({.key = item.id}, links.seq);
         });
@@ -461,7 +461,7 @@ bool ErasureSearch::is_of_subject(const Event& event, const LeafLinks& links,
 void ErasureSearch::look_at_value(const Event& event, const LeafLinks& links,
                                   const PersonalValue& value) {
     if (taken_.contains(links, value.name, value.row)) return;
-    const auto* erased = std::get_if<ValuesErased>(&event.body);
+    const auto* erased = get_if<ValuesErased>(&event.body);
     if (erased && erased->holds_marks() && value.name == "reason") return;
     const Mention mention =
         is_of_subject(event, links, value) ? Mention::certain : mention_in(value);

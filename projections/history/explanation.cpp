@@ -52,23 +52,23 @@ Origins origins_of(const History& history, const KeyId& key, std::uint64_t as_of
     for (const std::uint64_t seq : history.key_events(key, 0, no_limit, KeyEvents::life_cycle)) {
         const std::optional<PastEvent> past = seq <= as_of ? history.event(seq) : std::nullopt;
         if (!past) break;
-        std::visit(Overloaded{
-                       [&](const KeyCreated&) {
-                           origins.created = origins.scopes = seq;
-                           origins.settings.fill(seq);
-                       },
-                       [&](const KeyScoped&) { origins.scopes = seq; },
-                       [&](const KeyChanged& e) {
-                           for (std::size_t i = 0; i < settings_count; ++i)
-                               if (field_facts[i].is_in(e.changed)) origins.settings[i] = seq;
-                       },
-                       [&](const KeyRotated& e) { note_ending(origins, seq, e, secret_version); },
-                       [&](const KeySuspended&) { origins.suspension = seq; },
-                       [&](const KeyResumed&) { origins.suspension = seq; },
-                       [&](const KeyRevoked&) { origins.revocation = seq; },
-                       [](const KeepsKeyTerms auto&) {},
-                   },
-                   past->event.body);
+        visit(Overloaded{
+                  [&](const KeyCreated&) {
+                      origins.created = origins.scopes = seq;
+                      origins.settings.fill(seq);
+                  },
+                  [&](const KeyScoped&) { origins.scopes = seq; },
+                  [&](const KeyChanged& e) {
+                      for (std::size_t i = 0; i < settings_count; ++i)
+                          if (field_facts[i].is_in(e.changed)) origins.settings[i] = seq;
+                  },
+                  [&](const KeyRotated& e) { note_ending(origins, seq, e, secret_version); },
+                  [&](const KeySuspended&) { origins.suspension = seq; },
+                  [&](const KeyResumed&) { origins.suspension = seq; },
+                  [&](const KeyRevoked&) { origins.revocation = seq; },
+                  [](const KeepsKeyTerms auto&) {},
+              },
+              past->event.body);
     }
     return origins;
 }
@@ -79,7 +79,7 @@ std::uint64_t origin_in_plan(const History& history, const KeyState& key, auto t
     if (key.settings.plan.empty()) return seq;
     for (const auto at : history.plan_events(key.workspace, key.settings.plan, key.plan.seq)) {
         const std::optional<PastEvent> past = at > seq ? history.event(at) : std::nullopt;
-        const auto* set = past ? std::get_if<PlanSet>(&past->event.body) : nullptr;
+        const auto* set = past ? get_if<PlanSet>(&past->event.body) : nullptr;
         if (set && set->before.*term != set->after.*term) seq = at;
     }
     return seq;

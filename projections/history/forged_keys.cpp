@@ -35,24 +35,22 @@ bool ForgerySearch::list_events() {
 
 bool ForgerySearch::forges(const Event& event) const {
     const EventBody& body = event.body;
-    if (std::holds_alternative<KeyRevoked>(body) || std::holds_alternative<KeySuspended>(body))
-        return false;
+    if (holds_alternative<KeyRevoked>(body) || holds_alternative<KeySuspended>(body)) return false;
     const Actor& actor = event.envelope.actor;
     const bool is_by_admin = actor.kind == ActorKind::admin_key;
     if (is_by_admin && found_.contains(actor.id)) return true;
     const StoredKeys records(tables_, &history_);
-    if (const auto* created = std::get_if<KeyCreated>(&body)) {
+    if (const auto* created = get_if<KeyCreated>(&body)) {
         const KeyState key = born(event.envelope, *created, {});
         if (!is_sign_in(key)) return false;
         const KeyState* opener = is_by_admin ? records.key(actor.id) : nullptr;
         return !opener || !is_opened_by(key, *opener);
     }
-    if (const auto* changed = std::get_if<KeyChanged>(&body);
-        changed && changed->has(Setting::resource))
+    if (const auto* changed = get_if<KeyChanged>(&body); changed && changed->has(Setting::resource))
         return is_sign_in(system_slug, changed->before.resource) ||
                is_sign_in(system_slug, changed->after.resource);
     // A key that is no session now but was one then is found at the change of its resource.
-    return !std::holds_alternative<KeyResumed>(body) && is_sign_in(*records.key(*key_of(body)));
+    return !holds_alternative<KeyResumed>(body) && is_sign_in(*records.key(*key_of(body)));
 }
 
 bool ForgerySearch::go_on() {

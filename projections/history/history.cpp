@@ -35,23 +35,22 @@ const StatedUse* stated_of(const UsageSummarized& summarized, const KeyId& key) 
 
 void go_on(PastKey& past, const PastEvent& read) {
     const Event& event = read.event;
-    if (std::holds_alternative<EventRemoved>(event.body)) return;  // a moment ago
-    if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
+    if (holds_alternative<EventRemoved>(event.body)) return;  // a moment ago
+    if (const auto* used = get_if<KeysUsed>(&event.body)) {
         for (const UseRow& row : used->rows) {
             if (row.key != past.state.id) continue;
             evolve(past.use, row, quota_spent_by(*used, past.state), event.envelope.seq);
         }
         return;
     }
-    if (const auto* summarized = std::get_if<UsageSummarized>(&event.body)) {
+    if (const auto* summarized = get_if<UsageSummarized>(&event.body)) {
         if (const StatedUse* stated = stated_of(*summarized, past.state.id)) past.use = stated->use;
         return;
     }
-    if (const auto* leased = std::get_if<QuotaLeased>(&event.body))
-        return evolve(past.use, *leased);
-    if (const auto* returned = std::get_if<QuotaReturned>(&event.body))
+    if (const auto* leased = get_if<QuotaLeased>(&event.body)) return evolve(past.use, *leased);
+    if (const auto* returned = get_if<QuotaReturned>(&event.body))
         return evolve(past.use, *returned);
-    if (const auto* recounted = std::get_if<QuotaRecounted>(&event.body))
+    if (const auto* recounted = get_if<QuotaRecounted>(&event.body))
         return evolve(past.use, *recounted);
     evolve(past.use, past.state, event);
     evolve(past.state, event, read.leaf);
@@ -61,7 +60,7 @@ void go_on(PastKey& past, const PastEvent& read) {
 std::uint64_t end_of_quota_change(const History& history, const KeyState& key, std::uint64_t seq) {
     const auto past = seq == key.seq || seq == key.plan.seq ? history.event(seq) : std::nullopt;
     if (!past || past->event.envelope.command_events < 2) return seq;
-    const auto* changed = std::get_if<KeyChanged>(&past->event.body);
+    const auto* changed = get_if<KeyChanged>(&past->event.body);
     const bool may_recount =
         seq == key.plan.seq || (changed && changed->changes_quota()) || !key.named_limits().empty();
     return may_recount ? seq + past->event.envelope.command_events - 1 : seq;
@@ -82,7 +81,7 @@ public:
         }
         for (; next_ < seqs_.size() && seqs_[next_] <= seq; ++next_) {
             const std::optional<PastEvent> read = history_.event(seqs_[next_]);
-            const auto* set = read ? std::get_if<PlanSet>(&read->event.body) : nullptr;
+            const auto* set = read ? get_if<PlanSet>(&read->event.body) : nullptr;
             if (!set) return false;
             const Envelope& envelope = read->event.envelope;
             if (envelope.seq > key.seq) evolve(past.use, key, *set, envelope.time);
@@ -302,7 +301,7 @@ std::optional<PastKey> History::told(std::span<const std::uint64_t> seqs, std::u
     for (const std::uint64_t at : seqs) {
         const std::optional<PastEvent> read = event(at);
         if (!read) return {};
-        if (const auto* created = std::get_if<KeyCreated>(&read->event.body)) {
+        if (const auto* created = get_if<KeyCreated>(&read->event.body)) {
             past = PastKey{born(read->event.envelope, *created, read->leaf), {}};
             past->use.last_seq = at;
         } else if (past) {
@@ -322,8 +321,7 @@ std::vector<StatedUse> History::summaries(const KeyId& key, std::uint64_t from,
     log_.rows(Family::history, summary_row_key(key, from), summary_row_key(key, no_end),
               [&](std::string_view row_key, std::string_view) {
                   const auto read = event(load_u64(row_key.substr(row_key.size() - u64_bytes)));
-                  const auto* all =
-                      read ? std::get_if<UsageSummarized>(&read->event.body) : nullptr;
+                  const auto* all = read ? get_if<UsageSummarized>(&read->event.body) : nullptr;
                   if (const auto* own = all ? stated_of(*all, key) : nullptr) found.push_back(*own);
                   return found.size() < limit;
               });
@@ -337,8 +335,7 @@ std::optional<History::PastSummary> History::summary_at(const KeyId& key, std::u
         [&](std::string_view row_key, std::string_view) {
             const std::uint64_t at = load_u64(row_key.substr(row_key.size() - u64_bytes));
             const std::optional<PastEvent> read = event(at);
-            const auto* summarized =
-                read ? std::get_if<UsageSummarized>(&read->event.body) : nullptr;
+            const auto* summarized = read ? get_if<UsageSummarized>(&read->event.body) : nullptr;
             const StatedUse* stated = summarized ? stated_of(*summarized, key) : nullptr;
             if (stated) found = PastSummary{at, read->event.envelope.time, stated->use};
             return false;
@@ -470,7 +467,7 @@ std::optional<Plan> History::plan_at(std::string_view workspace, std::string_vie
     Plan plan;
     for (const std::uint64_t at : plan_events(workspace, slug, seq)) {
         const std::optional<PastEvent> read = event(at);
-        const auto* set = read ? std::get_if<PlanSet>(&read->event.body) : nullptr;
+        const auto* set = read ? get_if<PlanSet>(&read->event.body) : nullptr;
         if (!set) return {};
         evolve(plan, *set, at, read->event.envelope.time);
     }

@@ -41,7 +41,7 @@ bool OpenLeaseSearch::go_on() {
 
 std::optional<PastEvent> OpenLeaseSearch::read(std::uint64_t seq) {
     std::optional<PastEvent> past = history_.event(seq);
-    if (!past || std::holds_alternative<EventRemoved>(past->event.body)) has_failed_ = true;
+    if (!past || holds_alternative<EventRemoved>(past->event.body)) has_failed_ = true;
     if (has_failed_) past.reset();
     return past;
 }
@@ -56,7 +56,7 @@ void OpenLeaseSearch::begin() {
         const std::optional<PastEvent> past = seq <= read_at_ ? read(seq) : std::nullopt;
         if (!past) break;
         changes_.insert(seq);
-        const auto* changed = std::get_if<KeyChanged>(&past->event.body);
+        const auto* changed = get_if<KeyChanged>(&past->event.body);
         if (changed && changed->changes_quota()) recounted_at = std::max(recounted_at, seq);
         const auto of_plan =
             history_.plan_events(key.workspace, plan_given_by(past->event.body), read_at_);
@@ -84,10 +84,9 @@ void OpenLeaseSearch::read_leases() {
         const std::optional<PastEvent> past = read(seq);
         if (!past) return;
         const Event& event = past->event;
-        if (const auto* leased = std::get_if<QuotaLeased>(&event.body))
-            take(*leased, event.envelope);
-        if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) take(*returned);
-        if (const auto* recounted = std::get_if<QuotaRecounted>(&event.body)) {
+        if (const auto* leased = get_if<QuotaLeased>(&event.body)) take(*leased, event.envelope);
+        if (const auto* returned = get_if<QuotaReturned>(&event.body)) take(*returned);
+        if (const auto* recounted = get_if<QuotaRecounted>(&event.body)) {
             // Counts that a plan's event has left without a window move into this one.
             if (counts_.quota_window != 0 && recounted->window != window()) leases_.clear();
             evolve(counts_, *recounted);
@@ -108,13 +107,13 @@ void OpenLeaseSearch::read_leases() {
 void OpenLeaseSearch::take_change(const PastEvent& past) {
     const Envelope& envelope = past.event.envelope;
     bool ends_leases = false;
-    if (const auto* created = std::get_if<KeyCreated>(&past.event.body)) {
+    if (const auto* created = get_if<KeyCreated>(&past.event.body)) {
         state_ = born(envelope, *created, past.leaf);
-    } else if (const auto* set = std::get_if<PlanSet>(&past.event.body)) {
+    } else if (const auto* set = get_if<PlanSet>(&past.event.body)) {
         ends_leases = set->recounts() && is_recounted(state_, *set);
         if (ends_leases) evolve(counts_, state_, *set, envelope.time);
     } else {
-        const auto* changed = std::get_if<KeyChanged>(&past.event.body);
+        const auto* changed = get_if<KeyChanged>(&past.event.body);
         if (changed && changed->changes_quota()) {
             const auto &before = changed->quota_before(), &after = changed->quota_after();
             ends_leases = !before || !after || !has_same_windows(*before, *after);
@@ -203,7 +202,7 @@ void OpenLeaseSearch::read_uses() {
     for (const std::uint64_t seq : seqs) {
         const std::optional<PastEvent> past = read(seq);
         if (!past) return;
-        if (const auto* used = std::get_if<KeysUsed>(&past->event.body)) count(*used, member, seq);
+        if (const auto* used = get_if<KeysUsed>(&past->event.body)) count(*used, member, seq);
         next_ = seq + 1;
     }
     if (seqs.size() == lease_events_per_turn && next_ <= read_at_) return;

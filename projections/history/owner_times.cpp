@@ -34,8 +34,8 @@ std::vector<OwnerStep> statements_of(const History& history, const KeyId& key) {
     for (const std::uint64_t seq : life_cycle(history, key)) {
         const std::optional<PastEvent> read = history.event(seq);
         if (!read) continue;
-        const auto* created = std::get_if<KeyCreated>(&read->event.body);
-        const auto* changed = std::get_if<KeyChanged>(&read->event.body);
+        const auto* created = get_if<KeyCreated>(&read->event.body);
+        const auto* changed = get_if<KeyChanged>(&read->event.body);
         if (!created && !changed) continue;
         const StatedSettings& settings = created ? created->settings : changed->after;
         OwnerStep next = statements.empty() ? OwnerStep{} : statements.back();

@@ -25,12 +25,12 @@ std::string_view take_line(std::string_view& text) {
 std::size_t count_revoked_keys(const History& history, std::uint64_t from, std::uint64_t until) {
     for (; from + 1 < until; from += 2) {
         const std::optional<PastEvent> read = history.event(from);
-        if (!read || !std::holds_alternative<KeyCreated>(read->event.body)) break;
+        if (!read || !holds_alternative<KeyCreated>(read->event.body)) break;
     }
     std::size_t count = until - from;
     while (until > from) {
         const std::optional<PastEvent> read = history.event(--until);
-        if (!read || !std::holds_alternative<KeyRevoked>(read->event.body))
+        if (!read || !holds_alternative<KeyRevoked>(read->event.body))
             --count;
         else if (read->event.envelope.workspace != system_slug)
             break;
@@ -45,7 +45,7 @@ std::optional<PastErasure> erasure_at(const History& history, std::uint64_t seq)
     std::uint64_t end = seq + 1;
     for (std::uint64_t at = seq; at < end; ++at) {
         const std::optional<PastEvent> read = history.event(at);
-        const auto* erased = read ? std::get_if<ValuesErased>(&read->event.body) : nullptr;
+        const auto* erased = read ? get_if<ValuesErased>(&read->event.body) : nullptr;
         if (!erased) break;
         if (!erasure) {
             // A later part of another one.

@@ -36,7 +36,7 @@ std::optional<UseRow> newest_refused_row(const History& history, std::uint64_t a
     std::optional<UseRow> found;
     for (auto seq = seqs.rbegin(); seq != seqs.rend() && !found; ++seq) {
         const std::optional<PastEvent> past = history.event(*seq);
-        const auto* used = past ? std::get_if<KeysUsed>(&past->event.body) : nullptr;
+        const auto* used = past ? get_if<KeysUsed>(&past->event.body) : nullptr;
         if (!used) continue;
         for (const UseRow& row : used->rows) {
             const Timestamp newest = found ? found->last : cause.last;

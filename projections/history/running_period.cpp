@@ -72,7 +72,7 @@ private:
             if (const auto moved = moved_by_plan_after(envelope.seq)) return moved;
             if (envelope.time <= start_) return start_;
         }
-        const auto* changed = std::get_if<KeyChanged>(&event.body);
+        const auto* changed = get_if<KeyChanged>(&event.body);
         if (!changed) return {};
         if (changed->has(Setting::customer_since)) return start_;
         if (sees_closings_ && changed->before.closed_at) return envelope.time;
@@ -104,7 +104,7 @@ private:
             customer_.workspace, settings.plan, std::exchange(plan_until_, oldest));
         for (auto seq = seqs.rbegin(); seq != seqs.rend() && *seq > oldest; ++seq) {
             const std::optional<PastEvent> past = history_.event(*seq);
-            const auto* set = past ? std::get_if<PlanSet>(&past->event.body) : nullptr;
+            const auto* set = past ? get_if<PlanSet>(&past->event.body) : nullptr;
             if (!set || past->event.envelope.time <= start_) break;
             if (calendar(set->before) != calendar(set->after)) return past->event.envelope.time;
         }
@@ -150,7 +150,7 @@ std::optional<Timestamp> find_joined_start(const History& history, const KeyStat
          revision <= customer.revision; ++revision) {
         const std::optional<PastEvent> past = event_of_revision(history, customer.id, revision);
         if (!past) break;
-        const auto* changed = std::get_if<KeyChanged>(&past->event.body);
+        const auto* changed = get_if<KeyChanged>(&past->event.body);
         const std::optional<Timestamp> start = changed ? changed->effective_at : std::nullopt;
         if (start && is_short_period(*start, boundary) &&
             past->event.envelope.seq > split_format_seq(history.log()) &&
@@ -169,7 +169,7 @@ std::optional<std::string> find_plan_at(const History& history, const KeyState& 
          revision <= customer.revision; ++revision) {
         const std::optional<PastEvent> past = event_of_revision(history, customer.id, revision);
         if (!past) return {};
-        const auto* changed = std::get_if<KeyChanged>(&past->event.body);
+        const auto* changed = get_if<KeyChanged>(&past->event.body);
         if (!changed || !changed->has(Setting::plan)) continue;
         if (past->event.envelope.seq >= end ||
             changed->effective_at.value_or(Timestamp::max()) > time)

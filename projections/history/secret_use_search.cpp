@@ -69,7 +69,7 @@ bool SecretUseSearch::go_on() {
         if (!read) continue;
         close_those_settled(read->event.envelope.time);
         if (open_.empty()) return false;
-        if (const auto* used = std::get_if<KeysUsed>(&read->event.body)) take(*used);
+        if (const auto* used = get_if<KeysUsed>(&read->event.body)) take(*used);
     }
     return seqs.size() == events_per_turn;
 }

@@ -155,7 +155,7 @@ const Standings::Life<Plans>& Standings::life_of(const std::string& workspace, c
     for (const std::uint64_t seq : history_.plan_events(workspace, plan.slug, no_end)) {
         const std::optional<PastEvent> past = read(seq);
         if (!past) break;
-        const auto& set = std::get<PlanSet>(past->event.body);
+        const auto& set = get<PlanSet>(past->event.body);
         if (std::exchange(scopes, set.after.scopes) != set.after.scopes) life.turns.insert(seq);
         evolve(then, set, seq, past->event.envelope.time);
         life.states.emplace(seq, then);

@@ -39,7 +39,7 @@ public:
             const std::optional<PastEvent> past = history_->event(*seq);
             if (!past) return {};
             if (past->event.envelope.time < since.time) return changes;
-            if (const auto* fact = std::get_if<KeyChanged>(&past->event.body))
+            if (const auto* fact = get_if<KeyChanged>(&past->event.body))
                 changes.push_back({*seq, *fact});
         }
         if (seqs.size() == events_read_max) return {};

@@ -15,7 +15,7 @@ std::unique_ptr<StoredReview> StoredReview::find(const Tables& tables, const His
     // The log is written before the tables show a batch.
     if (first.empty() || first.front() > tables.applied()) return nullptr;
     std::optional<PastEvent> opened = history.event(first.front());
-    if (!opened || !std::holds_alternative<ReviewOpened>(opened->event.body)) return nullptr;
+    if (!opened || !holds_alternative<ReviewOpened>(opened->event.body)) return nullptr;
     auto review = std::make_unique<StoredReview>(tables, history);
     name_actor(opened->event.envelope.actor, tables);
     review->opened_ = std::move(opened->event);
@@ -23,7 +23,7 @@ std::unique_ptr<StoredReview> StoredReview::find(const Tables& tables, const His
     review->list_ = tables.reviews()->find(id);
     if (review->list_) return review;
     std::optional<PastEvent> closed = history.event(last_review_seq(history.log(), id).value_or(0));
-    if (!closed || !std::holds_alternative<ReviewClosed>(closed->event.body)) return nullptr;
+    if (!closed || !holds_alternative<ReviewClosed>(closed->event.body)) return nullptr;
     name_actor(closed->event.envelope.actor, tables);
     review->as_of_ = closed->event.envelope.seq;
     review->closed_ = std::move(closed->event);
@@ -43,7 +43,7 @@ bool StoredReview::is_revoked(const KeyId& id) const {
 }
 
 ReviewCounts StoredReview::counts() const {
-    if (closed_) return std::get<ReviewClosed>(closed_->body).counts;
+    if (closed_) return get<ReviewClosed>(closed_->body).counts;
     ReviewCounts sums = list_->counts([this](const KeyId& id) { return is_revoked(id); });
     sums.kept -= reopened_;
     sums.pending += reopened_;
@@ -51,7 +51,7 @@ ReviewCounts StoredReview::counts() const {
 }
 
 std::vector<RuleEvent> StoredReview::signed_rules() const {
-    return closed_ ? std::get<ReviewClosed>(closed_->body).rules : std::vector<RuleEvent>();
+    return closed_ ? get<ReviewClosed>(closed_->body).rules : std::vector<RuleEvent>();
 }
 
 bool StoredReview::is_reopened(const ReviewItem& item, std::uint64_t since) {

@@ -23,10 +23,10 @@ public:
         : tables_(tables), history_(history), subjects_(tables, history) {}
 
     const Envelope& opening() const { return opened_.envelope; }
-    const ReviewOpened& terms() const { return std::get<ReviewOpened>(opened_.body); }
+    const ReviewOpened& terms() const { return get<ReviewOpened>(opened_.body); }
     // Null while it is open.
     const Envelope* closing() const { return closed_ ? &closed_->envelope : nullptr; }
-    bool is_signed() const { return closed_ && std::get<ReviewClosed>(closed_->body).is_signed; }
+    bool is_signed() const { return closed_ && get<ReviewClosed>(closed_->body).is_signed; }
     std::string_view status() const;
     // The rules that its signature covers.
     std::vector<RuleEvent> signed_rules() const;

@@ -30,7 +30,7 @@ bool UseGroups::go_on() {
             since_ = read->event.envelope.time;
             return false;
         }
-        if (const auto* used = std::get_if<KeysUsed>(&read->event.body)) take(*used);
+        if (const auto* used = get_if<KeysUsed>(&read->event.body)) take(*used);
     }
     return seqs.size() == uses_per_turn;
 }

@@ -94,38 +94,37 @@ std::string workspace_prefix_end(std::string_view slug) {
 
 void append_access_rows(std::vector<Row>& rows, const Event& event, const KeyState* before) {
     const Envelope& envelope = event.envelope;
-    std::visit(
-        Overloaded{
-            [&](const WorkspaceCreated& e) {
-                append_workspace_row(rows, envelope.seq, e.document);
-            },
-            [&](const WorkspaceChanged& e) { append_workspace_row(rows, envelope.seq, e.after); },
-            [&](const KeyCreated& e) {
-                if (e.origin == Origin::account) return;
-                RowMaker(rows, envelope, e.key, e.settings.resource).add(held(e.scopes), {}, "+");
-            },
-            [&](const KeyScoped& e) {
-                if (!before || before->revoked_at) return;
-                const RowMaker maker(rows, envelope, e.key, before->settings.resource);
-                maker.add(held(e.before), held(e.after), "-");
-                maker.add(held(e.after), held(e.before), "+");
-            },
-            [&](const KeyChanged& e) {
-                if (!before || !e.has(Setting::resource)) return;
-                const Scopes& scopes = held(before->scopes);
-                RowMaker(rows, envelope, e.key, e.before.resource).add(scopes, {}, "-");
-                RowMaker(rows, envelope, e.key, e.after.resource).add(scopes, {}, "+");
-            },
-            [&](const KeyRevoked& e) {
-                if (!before) return;
-                const RowMaker maker(rows, envelope, e.key, before->settings.resource);
-                maker.add(held(before->scopes), {}, "-");
-            },
-            // The others change no hold on a scope.
-            [](const OneOf<KeyRotated, KeySuspended, KeyResumed> auto&) {},
-            [](const KeepsKeyTerms auto&) {},
-        },
-        event.body);
+    visit(Overloaded{
+              [&](const WorkspaceCreated& e) {
+                  append_workspace_row(rows, envelope.seq, e.document);
+              },
+              [&](const WorkspaceChanged& e) { append_workspace_row(rows, envelope.seq, e.after); },
+              [&](const KeyCreated& e) {
+                  if (e.origin == Origin::account) return;
+                  RowMaker(rows, envelope, e.key, e.settings.resource).add(held(e.scopes), {}, "+");
+              },
+              [&](const KeyScoped& e) {
+                  if (!before || before->revoked_at) return;
+                  const RowMaker maker(rows, envelope, e.key, before->settings.resource);
+                  maker.add(held(e.before), held(e.after), "-");
+                  maker.add(held(e.after), held(e.before), "+");
+              },
+              [&](const KeyChanged& e) {
+                  if (!before || !e.has(Setting::resource)) return;
+                  const Scopes& scopes = held(before->scopes);
+                  RowMaker(rows, envelope, e.key, e.before.resource).add(scopes, {}, "-");
+                  RowMaker(rows, envelope, e.key, e.after.resource).add(scopes, {}, "+");
+              },
+              [&](const KeyRevoked& e) {
+                  if (!before) return;
+                  const RowMaker maker(rows, envelope, e.key, before->settings.resource);
+                  maker.add(held(before->scopes), {}, "-");
+              },
+              // The others change no hold on a scope.
+              [](const OneOf<KeyRotated, KeySuspended, KeyResumed> auto&) {},
+              [](const KeepsKeyTerms auto&) {},
+          },
+          event.body);
 }
 
 std::optional<AccessRowKey> parse_access_row_key(std::string_view row_key) {

@@ -118,27 +118,27 @@ void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyStat
         rows.push_back({Family::streams, stream_row_key(*key, envelope.stream_revision), seq});
         rows.push_back({Family::history, history_row_key(*key, envelope.seq), "L"});
     }
-    if (const auto* set = std::get_if<PlanSet>(&event.body)) {
+    if (const auto* set = get_if<PlanSet>(&event.body)) {
         const KeyId plan = plan_id(envelope.workspace, set->slug);
         rows.push_back({Family::streams, stream_row_key(plan, set->revision), {}});
         append_u64(rows.back().value, envelope.seq);
     }
     if (const KeyId* leased = key_of_lease(event.body))
         rows.push_back({Family::history, history_row_key(*leased, envelope.seq), "Q"});
-    if (const auto* rotated = std::get_if<LogKeyRotated>(&event.body))
+    if (const auto* rotated = get_if<LogKeyRotated>(&event.body))
         rows.push_back({Family::meta, std::string(log_key_row), rotated->after});
-    if (const auto* summarized = std::get_if<UsageSummarized>(&event.body))
+    if (const auto* summarized = get_if<UsageSummarized>(&event.body))
         append_summary_rows(rows, envelope.seq, *summarized);
-    if (std::holds_alternative<ValuesErased>(event.body)) {
+    if (holds_alternative<ValuesErased>(event.body)) {
         std::string seq;
         append_u64(seq, envelope.seq);
         rows.push_back({Family::streams, stream_row_key(no_key, envelope.seq), seq});
     }
-    if (const auto* rule = std::get_if<RetentionSet>(&event.body)) rows.push_back(rule_row(*rule));
-    if (const auto* removed = std::get_if<DetailsRemoved>(&event.body))
+    if (const auto* rule = get_if<RetentionSet>(&event.body)) rows.push_back(rule_row(*rule));
+    if (const auto* removed = get_if<DetailsRemoved>(&event.body))
         if (removed->details == Details::uses) rows.push_back(removal_row(*removed));
     // Checks never move the format, and are too many to state it again.
-    if (const auto* uses = std::get_if<KeysUsed>(&event.body); !uses || uses->is_charge()) {
+    if (const auto* uses = get_if<KeysUsed>(&event.body); !uses || uses->is_charge()) {
         if (const std::uint32_t format = format_of(event.body); format > quota_leases_format)
             rows.push_back(stated_format(std::max(format, ledger_format)));
     }

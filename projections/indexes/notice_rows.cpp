@@ -52,7 +52,7 @@ std::vector<std::uint64_t> numbers_in_row(const EventLog& log, const std::string
 }  // namespace
 
 void append_notice_rows(std::vector<Row>& rows, const Event& event) {
-    if (const auto* raised = std::get_if<NoticeRaised>(&event.body)) {
+    if (const auto* raised = get_if<NoticeRaised>(&event.body)) {
         Row row{Family::meta, announced_row(*raised), {}};
         const auto moment = raised->subject.moment.time_since_epoch().count();
         append_u64(row.value, static_cast<std::uint64_t>(moment));
@@ -61,11 +61,11 @@ void append_notice_rows(std::vector<Row>& rows, const Event& event) {
         rows.push_back(std::move(row));
         rows.push_back({Family::meta, announced_seq_row(*raised), {}});
         append_u64(rows.back().value, event.envelope.seq);
-    } else if (const auto* set = std::get_if<WebhookSet>(&event.body)) {
+    } else if (const auto* set = get_if<WebhookSet>(&event.body)) {
         Row row{Family::meta, named_row(exists_rows, set->webhook.uuid), {}};
         append_u64(row.value, set->types != 0 ? 1 : 0);
         rows.push_back(std::move(row));
-    } else if (const auto* stated = std::get_if<DeliveriesStated>(&event.body)) {
+    } else if (const auto* stated = get_if<DeliveriesStated>(&event.body)) {
         Row row{Family::meta, cursor_row(stated->webhook), {}};
         append_u64(row.value, stated->start_seq);
         append_u64(row.value, stated->cursor);

@@ -30,7 +30,7 @@ void append_review_rows(std::vector<Row>& rows, const Event& event) {
     const ReviewId* id = review_of(event.body);
     if (!id) return;
     rows.push_back({Family::access, review_event_row(*id, envelope.seq), {}});
-    if (!std::holds_alternative<ReviewOpened>(event.body)) return;
+    if (!holds_alternative<ReviewOpened>(event.body)) return;
     rows.push_back({Family::access, review_opening_row(envelope.seq),
                     std::string(id->uuid.begin(), id->uuid.end()) + envelope.workspace});
 }

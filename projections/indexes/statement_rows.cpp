@@ -109,17 +109,16 @@ std::optional<Row> newest_book_row(const EventLog& log, const std::string& prefi
 }
 
 bool makes_a_customer(const EventBody& body) {
-    if (const auto* created = std::get_if<KeyCreated>(&body))
+    if (const auto* created = get_if<KeyCreated>(&body))
         return created->settings.customer_since.has_value();
-    const auto* changed = std::get_if<KeyChanged>(&body);
+    const auto* changed = get_if<KeyChanged>(&body);
     return changed && changed->after.customer_since && !changed->before.customer_since;
 }
 
 // Other events of that format are written only once the ledger has it.
 bool can_bring_split_format(const EventBody& body) {
-    return (std::holds_alternative<FormatRaised>(body) ||
-            std::holds_alternative<WorkspaceCreated>(body) ||
-            std::holds_alternative<WorkspaceChanged>(body)) &&
+    return (holds_alternative<FormatRaised>(body) || holds_alternative<WorkspaceCreated>(body) ||
+            holds_alternative<WorkspaceChanged>(body)) &&
            format_of(body) >= split_format;
 }
 
@@ -131,7 +130,7 @@ void append_statement_rows(std::vector<Row>& rows, const Event& event) {
         rows.push_back({Family::access, book_row("#c", seq), book_row("", *key_of(event.body))});
     if (can_bring_split_format(event.body))
         rows.push_back({Family::access, book_row("#f", seq), {}});
-    const auto* posted = std::get_if<StatementsPosted>(&event.body);
+    const auto* posted = get_if<StatementsPosted>(&event.body);
     if (!posted) return;
     rows.push_back({Family::access, book_row("#p", seq), {}});
     if (posted->saved_until != 0)

@@ -18,8 +18,7 @@ const char* FeedCheck::add(std::string_view leaf, const LeafLinks& links, const 
     // No edge accepts a leaf that can't be decoded, and a seal that includes one won't match.
     const std::optional<Event> event = decode(leaf, {});
     if (!event) return nullptr;
-    if (const auto* sealed = std::get_if<FeedSealed>(&event->body))
-        return compare(*sealed, links.seq);
+    if (const auto* sealed = get_if<FeedSealed>(&event->body)) return compare(*sealed, links.seq);
     if (is_of_key && links.stream_revision > 1 && !knows_system_keys_)
         unknown_before_ = links.seq + 1;
     if (feeds_.apply(*event, hash)) note_heads(links.seq);

@@ -16,8 +16,8 @@ bool is_interrupted_after(const EventLog& log, std::uint64_t seq) {
     while (const auto item = cursor->next()) {
         if (stream_kind_of(item->leaf) != StreamKind::ledger) continue;
         const auto event = decode(item->leaf, {});
-        if (!event || std::holds_alternative<LedgerStarted>(event->body) ||
-            std::holds_alternative<LogKeyRotated>(event->body))
+        if (!event || holds_alternative<LedgerStarted>(event->body) ||
+            holds_alternative<LogKeyRotated>(event->body))
             return true;
     }
     return !cursor->status();

@@ -65,8 +65,8 @@ public:
 
     void note_account(const EventBody& body) {
         std::optional<KeyId> named;
-        if (const auto* created = std::get_if<KeyCreated>(&body)) named = created->settings.account;
-        if (const auto* changed = std::get_if<KeyChanged>(&body)) named = changed->after.account;
+        if (const auto* created = get_if<KeyCreated>(&body)) named = created->settings.account;
+        if (const auto* changed = get_if<KeyChanged>(&body)) named = changed->after.account;
         if (named) accounts.insert(*named);
     }
 
@@ -166,7 +166,7 @@ struct OpenedSeal {
 Result<OpenedSeal, std::string> open_seal(const ProvedEntry& seal, const TreeHead& tree) {
     if (auto wrong = check_included(seal, tree)) return *wrong;
     const auto event = decode(seal.leaf, {});
-    const auto* sealed = event ? std::get_if<StreamHeadsSealed>(&event->body) : nullptr;
+    const auto* sealed = event ? get_if<StreamHeadsSealed>(&event->body) : nullptr;
     if (!sealed) return of_event(seal.seq, "is not a seal of key histories");
     if (event->envelope.seq != seal.seq) return of_event(seal.seq, "contains the wrong seq");
     if (sealed->at_seq >= seal.seq) return of_event(seal.seq, "seals events that come after it");
@@ -182,7 +182,7 @@ Result<OpenedRemoval, std::string> open_removal(const ProvedEntry& entry,
                                                 const TreeHead& tree) {
     if (auto wrong = check_included(entry, tree)) return *wrong;
     const auto event = decode(entry.leaf, {});
-    const auto* removed = event ? std::get_if<DetailsRemoved>(&event->body) : nullptr;
+    const auto* removed = event ? get_if<DetailsRemoved>(&event->body) : nullptr;
     const bool is_good = removed && removed->details == Details::uses &&
                          event->envelope.seq == entry.seq && removed->until <= entry.seq;
     if (!is_good) return of_event(entry.seq, "does not remove checks");
@@ -323,7 +323,7 @@ private:
         StreamTip shown{.key = plan.head.tip.key};
         for (const ProvedEntry& entry : plan.entries) {
             Event event = TRY(proved_event(entry, result_.tree));
-            const auto* set = std::get_if<PlanSet>(&event.body);
+            const auto* set = get_if<PlanSet>(&event.body);
             if (!set || plan_id(event.envelope.workspace, set->slug) != shown.key ||
                 set->revision != ++shown.revision || entry.seq <= shown.last_seq)
                 return of_event(entry.seq, "does not match the previous event of its plan");

@@ -23,7 +23,7 @@ bool is_written_by_restores(std::string_view type, std::string_view request_id) 
 
 void LossFinder::add(const Event& event) {
     const Envelope& envelope = event.envelope;
-    const auto* const rotated = std::get_if<LogKeyRotated>(&event.body);
+    const auto* const rotated = get_if<LogKeyRotated>(&event.body);
     if (const auto record = lost_history_in(event)) {
         // The record replaces what the LogKeyRotated of the same restore showed.
         if (!found_.empty() && found_.back().until == Timestamp::max() &&
@@ -36,7 +36,7 @@ void LossFinder::add(const Event& event) {
         found_.push_back(
             {.kept = kept_, .from = kept_time_, .until = Timestamp::max(), .seq = envelope.seq});
         awaits_start_ = true;
-    } else if (std::holds_alternative<LedgerStarted>(event.body)) {
+    } else if (holds_alternative<LedgerStarted>(event.body)) {
         awaits_start_ = false;
     }
     if (!is_written_by_restores(type_name(event.body), envelope.request_id))

@@ -24,13 +24,13 @@ const char* ReportCheck::add(std::string_view leaf, const LeafLinks& links) {
 
     const std::optional<Event> event = decode(leaf, {});
     if (!event) return "is damaged";
-    if (const auto* gap = std::get_if<UsageGap>(&event->body)) {
+    if (const auto* gap = get_if<UsageGap>(&event->body)) {
         pending_.gap = EdgeRunId{gap->node, gap->boot};
         return nullptr;
     }
-    if (const auto* started = std::get_if<EdgeStarted>(&event->body))
+    if (const auto* started = get_if<EdgeStarted>(&event->body))
         runs_[{started->edge, started->boot}] = {.key = started->public_key, .seq = links.seq};
-    if (const auto* reported = std::get_if<UsageReported>(&event->body)) {
+    if (const auto* reported = get_if<UsageReported>(&event->body)) {
         for (const ReportHeader& report : reported->reports)
             if (const char* wrong = add_report(links.seq, report)) return wrong;
     }

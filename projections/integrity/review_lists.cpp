@@ -16,7 +16,7 @@ namespace keyledger { inline namespace projections {
 bool FoundReviews::add(std::string_view leaf) {
     const std::optional<Event> event = decode(leaf, {});
     if (!event || !review_of(event->body)) return false;
-    if (const auto* terms = std::get_if<ReviewOpened>(&event->body))
+    if (const auto* terms = get_if<ReviewOpened>(&event->body))
         opened.emplace(terms->as_of, *event);
     return true;
 }
@@ -47,8 +47,8 @@ std::optional<std::string> ReviewListCheck::follow(const Event& event) {
     if (const ReviewId* id = review_of(event.body)) return follow_review(*id, event);
     rules_.add(event);
     const WorkspaceDocument* document = nullptr;
-    if (const auto* made = std::get_if<WorkspaceCreated>(&event.body)) document = &made->document;
-    if (const auto* set = std::get_if<WorkspaceChanged>(&event.body)) document = &set->after;
+    if (const auto* made = get_if<WorkspaceCreated>(&event.body)) document = &made->document;
+    if (const auto* set = get_if<WorkspaceChanged>(&event.body)) document = &set->after;
     const auto workspace = workspaces_.find(document ? document->slug : event.envelope.workspace);
     if (workspace == workspaces_.end()) return {};
     if (document) workspace->second.empty_scopes = document->empty_scopes;
@@ -58,19 +58,19 @@ std::optional<std::string> ReviewListCheck::follow(const Event& event) {
 
 void ReviewListCheck::follow_key(Workspace& workspace, const Event& event) {
     const KeyId& id = event.envelope.stream.key;
-    const auto* created = std::get_if<KeyCreated>(&event.body);
-    if (std::holds_alternative<KeyRevoked>(event.body)) workspace.keys.erase(id);
+    const auto* created = get_if<KeyCreated>(&event.body);
+    if (holds_alternative<KeyRevoked>(event.body)) workspace.keys.erase(id);
     if (!created && !workspace.keys.contains(id)) return;
     LiveKey& live = workspace.keys[id];
     KeyState key = created ? born(event.envelope, *created, {}) : *live.like;
-    if (const auto* scoped = std::get_if<KeyScoped>(&event.body)) key.scopes = scoped->after;
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    if (const auto* scoped = get_if<KeyScoped>(&event.body)) key.scopes = scoped->after;
+    const auto* changed = get_if<KeyChanged>(&event.body);
     if (changed && changed->has(Setting::resource)) key.settings.resource = changed->after.resource;
     live = {&*likenesses_.insert(std::move(key)).first, event.envelope.stream_revision};
 }
 
 void ReviewListCheck::compare_list(const Event& opened) {
-    const auto& terms = std::get<ReviewOpened>(opened.body);
+    const auto& terms = get<ReviewOpened>(opened.body);
     const Workspace& workspace = workspaces_.at(opened.envelope.workspace);
     std::vector<KeyRevision> list;
     for (const auto& [id, key] : workspace.keys) {
@@ -88,11 +88,11 @@ std::optional<std::string> ReviewListCheck::follow_review(const ReviewId& id, co
     Review& review = entry->second;
     if (auto wrong = review_misfit(is_new ? nullptr : &review, event)) return wrong;
     evolve(review, event);
-    if (const auto* terms = std::get_if<ReviewOpened>(&event.body)) roots_[id] = terms->root;
-    if (std::holds_alternative<ReviewListed>(event.body) && review.has_whole_list() &&
+    if (const auto* terms = get_if<ReviewOpened>(&event.body)) roots_[id] = terms->root;
+    if (holds_alternative<ReviewListed>(event.body) && review.has_whole_list() &&
         review_root(review) != roots_[id])
         return "ends a list that does not match its root";
-    const auto* closed = std::get_if<ReviewClosed>(&event.body);
+    const auto* closed = get_if<ReviewClosed>(&event.body);
     if (!closed) return {};
     const auto& live = workspaces_[review.workspace].keys;
     const bool is_settled = std::ranges::all_of(review.items, [&](const ReviewItem& item) {

@@ -68,16 +68,16 @@ private:
                 return blame_event(*what);
             evolve(review_, event_);
             envelopes_[event_.envelope.seq] = event_.envelope;
-            if (const auto* decided = std::get_if<ReviewDecided>(&event_.body))
+            if (const auto* decided = get_if<ReviewDecided>(&event_.body))
                 effective_[event_.envelope.seq] = decided->effective;
             if (is_first) proved_.opened = event_;
-        } while (!std::holds_alternative<ReviewClosed>(event_.body));
+        } while (!holds_alternative<ReviewClosed>(event_.body));
         proved_.closed = event_;
-        return std::get<ReviewClosed>(event_.body).is_signed || fail("the review was cancelled");
+        return get<ReviewClosed>(event_.body).is_signed || fail("the review was cancelled");
     }
 
     bool read_rules() {
-        for (const RuleEvent& rule : std::get<ReviewClosed>(proved_.closed.body).rules) {
+        for (const RuleEvent& rule : get<ReviewClosed>(proved_.closed.body).rules) {
             if (!read_event()) return false;
             if (event_.envelope.seq != rule.seq || !proved_.rules.add(event_))
                 return blame_event("is not the review's next rule");
@@ -87,14 +87,14 @@ private:
     }
 
     bool check_root() {
-        return review_root(review_) == std::get<ReviewOpened>(proved_.opened.body).root ||
+        return review_root(review_) == get<ReviewOpened>(proved_.opened.body).root ||
                fail("the list does not match its root");
     }
 
     bool read_key_event(const KeyId& id, KeyState& key) {
         if (!read_event()) return false;
         const Envelope& envelope = event_.envelope;
-        const auto* created = std::get_if<KeyCreated>(&event_.body);
+        const auto* created = get_if<KeyCreated>(&event_.body);
         if (envelope.stream.key != id || envelope.workspace != review_.workspace ||
             envelope.stream_revision != key.revision + 1 || envelope.previous != key.head ||
             (created != nullptr) != (key.revision == 0))

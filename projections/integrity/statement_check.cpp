@@ -59,7 +59,7 @@ Result<void, std::string> StatementCheck::add(std::string_view leaf, const LeafL
     decode_into(leaf, {}, decoded_);
     if (!decoded_) return std::string("is damaged");
     if (is_change) add_change(*decoded_);
-    if (const auto* used = std::get_if<KeysUsed>(&decoded_->body))
+    if (const auto* used = get_if<KeysUsed>(&decoded_->body))
         for (const UseRow& row : used->rows) add_meters(decoded_->envelope, row);
     return {};
 }
@@ -128,15 +128,15 @@ void StatementCheck::add_meters(const Envelope& envelope, const UseRow& row) {
 void StatementCheck::add_change(const Event& event) {
     Customer& customer = customers_.at(event.envelope.stream.key);
     const Timestamp now = event.envelope.time;
-    const auto* credited = std::get_if<KeyCredited>(&event.body);
+    const auto* credited = get_if<KeyCredited>(&event.body);
     if (credited && credited->meter.empty()) {
         const auto book = amount_adder(customer.pending, event.envelope.seq, now, now);
         book(StatementFigures::credits, credited->net_units());
     }
-    const auto* created = std::get_if<KeyCreated>(&event.body);
+    const auto* created = get_if<KeyCreated>(&event.body);
     if (created) customer.plan = created->settings.plan;
     if (created && created->settings.closed_at) customer.closed.push_back({.from = now});
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    const auto* changed = get_if<KeyChanged>(&event.body);
     if (!changed) return;
     if (changed->effective_at) customer.switches.push_back({*changed->effective_at, now});
     if (changed->has(Setting::plan)) customer.plan = changed->after.plan;
@@ -148,13 +148,13 @@ void StatementCheck::add_change(const Event& event) {
 }
 
 Result<void, std::string> StatementCheck::add(const Event& event) {
-    const auto* removed = std::get_if<DetailsRemoved>(&event.body);
+    const auto* removed = get_if<DetailsRemoved>(&event.body);
     if (removed && removed->details == Details::uses && removed->until > needed_from_)
         unsaved_until_ = removed->until;
-    if (std::holds_alternative<LedgerStarted>(event.body)) unsaved_until_ = 0;
+    if (holds_alternative<LedgerStarted>(event.body)) unsaved_until_ = 0;
     // Only a restore to an earlier point leaves the server without rows that its books need. An
     // archive may still have them. Earlier releases show that restore only by a new origin.
-    const auto* rotated = std::get_if<LogKeyRotated>(&event.body);
+    const auto* rotated = get_if<LogKeyRotated>(&event.body);
     if ((rotated && begins_other_ledger(*rotated)) || lost_history_in(event)) {
         for (auto& [id, customer] : customers_) {
             if (customer.basis >= unsaved_until_) continue;
@@ -162,7 +162,7 @@ Result<void, std::string> StatementCheck::add(const Event& event) {
             customer.was_restored_without_rows = true;
         }
     }
-    const auto* posted = std::get_if<StatementsPosted>(&event.body);
+    const auto* posted = get_if<StatementsPosted>(&event.body);
     if (!posted) return {};
     return add_posting(event.envelope, *posted);
 }

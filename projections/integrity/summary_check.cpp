@@ -112,11 +112,11 @@ void SummaryCheck::add_row(const RecentRow& row, std::int64_t day, std::uint32_t
 }
 
 Result<void, std::string> SummaryCheck::add(const Event& event) {
-    if (std::holds_alternative<LedgerStarted>(event.body)) {
+    if (holds_alternative<LedgerStarted>(event.body)) {
         recent_.clear();
         before_today_.clear();
     }
-    const auto* summary = std::get_if<UsageSummarized>(&event.body);
+    const auto* summary = get_if<UsageSummarized>(&event.body);
     if (!summary) return {};
     if (summary->first == 0) {
         begun_ = today_;

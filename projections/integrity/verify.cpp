@@ -138,7 +138,7 @@ Result<void, std::string> LedgerCheck::check_contents(std::string_view leaf) {
     const auto event = decode(leaf, {});
     if (!event && adds_up && leaf_states_sums(leaf)) return std::string("is damaged");
     if (!event) return {};
-    if (const auto* rotated = std::get_if<LogKeyRotated>(&event->body))
+    if (const auto* rotated = get_if<LogKeyRotated>(&event->body))
         rotations_.push_back({links_.seq, rotated->before, rotated->after});
     losses_.add(*event);
     if (!adds_up) return {};

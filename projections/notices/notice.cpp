@@ -37,13 +37,13 @@ std::optional<NoticeType> type_of_rotation(const Envelope& envelope, const KeySt
 
 std::optional<NoticeType> notice_type_of(const Event& event, const KeyState& key) {
     const EventBody& body = event.body;
-    if (const auto* raised = std::get_if<NoticeRaised>(&body)) return raised->type;
-    if (std::holds_alternative<KeyRotated>(body)) return type_of_rotation(event.envelope, key);
+    if (const auto* raised = get_if<NoticeRaised>(&body)) return raised->type;
+    if (holds_alternative<KeyRotated>(body)) return type_of_rotation(event.envelope, key);
     return event_kind_of(body).notice;
 }
 
 std::vector<std::string> changed_fields(const EventBody& body) {
-    const auto* const changed = std::get_if<KeyChanged>(&body);
+    const auto* const changed = get_if<KeyChanged>(&body);
     if (!changed) return {std::string(event_kind_of(body).changes)};
     std::vector<std::string> fields;
     for (const FieldFacts& field : field_facts)
@@ -89,7 +89,7 @@ void write_noticed_customer(JsonWriter& writer, const KeyState& customer, Timest
 std::string message_body(const Notice& notice, const Event& event, const KeyState& key,
                          const KeyState& payer) {
     const EventBody& body = event.body;
-    const auto* const raised = std::get_if<NoticeRaised>(&body);
+    const auto* const raised = get_if<NoticeRaised>(&body);
     const std::string key_id = ledger::to_text(key.id);
     std::string json;
     JsonWriter writer(json);
@@ -105,7 +105,7 @@ std::string message_body(const Notice& notice, const Event& event, const KeyStat
         writer.field("suspendedFor", "unused");
     if (notice.type == NoticeType::updated)
         write_texts(writer.key("changed"), changed_fields(body));
-    const auto* const rotated = std::get_if<KeyRotated>(&body);
+    const auto* const rotated = get_if<KeyRotated>(&body);
     if (rotated && notice.type == NoticeType::rotated)
         writer.field("olderValidUntil", rotated->older_valid_until);
     if (const std::optional<ActingIdentity>& identity = event.envelope.actor.identity) {
@@ -125,33 +125,33 @@ bool causes_notices(const KeyState& key) {
 
 NoticeOutline notice_outline_of(const Event& event) {
     const EventBody& body = event.body;
-    const auto* const raised = std::get_if<NoticeRaised>(&body);
-    const auto* const created = std::get_if<KeyCreated>(&body);
+    const auto* const raised = get_if<NoticeRaised>(&body);
+    const auto* const created = get_if<KeyCreated>(&body);
     const auto type = raised ? std::optional(raised->type) : event_kind_of(body).notice;
     // Imported keys aren't new to the application, and there can be millions.
     if (!type || (created && created->origin == Origin::imported)) return {};
-    if (std::holds_alternative<KeyRehashed>(body)) return {};
+    if (holds_alternative<KeyRehashed>(body)) return {};
     // It only states a balance after a plan's event.
-    if (const auto* changed = std::get_if<KeyChanged>(&body);
+    if (const auto* changed = get_if<KeyChanged>(&body);
         changed && changed->changed == 0 && changed->resting_debt > 0)
         return {};
     const NoticeTypes types = bit_of(*type);
     // These must overtake neither their warnings nor, in their thousands, a revocation.
-    if (const auto* suspended = std::get_if<KeySuspended>(&body); suspended && suspended->unused)
+    if (const auto* suspended = get_if<KeySuspended>(&body); suspended && suspended->unused)
         return {NoticeLane::expiry, types};
     if (type == NoticeType::revoked || type == NoticeType::suspended || type == NoticeType::resumed)
         return {event.envelope.command_events != 0 ? NoticeLane::status : NoticeLane::access,
                 types};
-    if (std::holds_alternative<KeyRotated>(body))
+    if (holds_alternative<KeyRotated>(body))
         return {NoticeLane::access, bit_of(NoticeType::rotated) | bit_of(NoticeType::updated)};
     if (type == NoticeType::break_glass_used) return {NoticeLane::access, types};
-    if (std::holds_alternative<KeyScoped>(body)) return {NoticeLane::access, types};
+    if (holds_alternative<KeyScoped>(body)) return {NoticeLane::access, types};
     const bool is_warning = type == NoticeType::expiring || type == NoticeType::unused;
     return {is_warning ? NoticeLane::expiry : NoticeLane::routine, types};
 }
 
 std::optional<Notice> notice_of(const Event& event, const Tables& tables, const History& history) {
-    const auto* const raised = std::get_if<NoticeRaised>(&event.body);
+    const auto* const raised = get_if<NoticeRaised>(&event.body);
     if (raised && raised->type == NoticeType::review_overdue)
         return overdue_notice(event.envelope, *raised);
     const KeyId* const id = raised ? &raised->of_key : key_of(event.body);

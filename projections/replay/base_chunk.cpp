@@ -53,7 +53,7 @@ void fields(FieldWriter& out, const IdentityDocument& document) {
 
 void fields(FieldReader& in, IdentityDocument& document) {
     const std::optional<Event> event = decode(in.text(), {});
-    const auto* set = event ? std::get_if<IdentitySet>(&event->body) : nullptr;
+    const auto* set = event ? get_if<IdentitySet>(&event->body) : nullptr;
     in.require(set != nullptr);
     if (set) document = set->document;
 }

@@ -204,7 +204,7 @@ bool is_sound_posting(const StatementsPosted& posted, std::uint64_t seq) {
 
 bool is_plausible(const Event& event) {
     if (!is_past(event.envelope.time)) return false;
-    return std::visit(
+    return visit(
         Overloaded{
             [](const WorkspaceCreated& e) { return is_sound(e.document); },
             [](const WorkspaceChanged& e) {

@@ -41,44 +41,44 @@ std::optional<StreamHead> known_head(const Tables& tables, const Event& event) {
 bool goes_on(const StreamHead& head, const Event& event) {
     const Envelope& envelope = event.envelope;
     return envelope.stream_revision == head.revision + 1 &&
-           (envelope.previous == head.leaf || std::holds_alternative<EventRemoved>(event.body));
+           (envelope.previous == head.leaf || holds_alternative<EventRemoved>(event.body));
 }
 
 // The keys and workspaces that a body names exist, and the new ones do not, since the sequencer
 // wrote it against these very tables: anything else is damage, not a bug.
 std::optional<std::string> wrong_with_names(const Tables& tables, const Event& event) {
-    if (const auto* created = std::get_if<WorkspaceCreated>(&event.body)) {
+    if (const auto* created = get_if<WorkspaceCreated>(&event.body)) {
         if (tables.find_workspace(created->document.slug))
             return "creates a workspace that already exists";
-    } else if (const auto* changed = std::get_if<WorkspaceChanged>(&event.body)) {
+    } else if (const auto* changed = get_if<WorkspaceChanged>(&event.body)) {
         if (!tables.find_workspace(changed->after.slug)) {
             return "changes a workspace that does not exist";
         }
-    } else if (std::holds_alternative<TokenKeySet>(event.body)) {
+    } else if (holds_alternative<TokenKeySet>(event.body)) {
         if (!tables.find_workspace(system_slug)) return "comes before the workspace system";
-    } else if (const auto* plan = std::get_if<PlanSet>(&event.body)) {
+    } else if (const auto* plan = get_if<PlanSet>(&event.body)) {
         const WorkspaceEntry* workspace = tables.find_workspace(event.envelope.workspace);
         if (!workspace) return "belongs to a workspace that does not exist";
         const Plan* known = workspace->state.load()->plans.find(plan->slug);
         if (plan->revision != (known ? known->revision : 0) + 1)
             return "does not match the previous event of its plan";
-    } else if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
+    } else if (const auto* used = get_if<KeysUsed>(&event.body)) {
         for (const UseRow& row : used->rows) {
             if (!tables.find_key(row.key)) return "counts checks of a key that does not exist";
         }
-    } else if (const auto* summarized = std::get_if<UsageSummarized>(&event.body)) {
+    } else if (const auto* summarized = get_if<UsageSummarized>(&event.body)) {
         for (const StatedUse& row : summarized->rows)
             if (!tables.find_key(row.key)) return "summarizes checks of a key that does not exist";
-    } else if (const auto* erased = std::get_if<ValuesErased>(&event.body)) {
+    } else if (const auto* erased = get_if<ValuesErased>(&event.body)) {
         for (const ErasedKey& one : erased->keys)
             if (!tables.find_key(one.key)) return "erases values of a key that does not exist";
-    } else if (const auto* set = std::get_if<EdgeGroupSet>(&event.body)) {
+    } else if (const auto* set = get_if<EdgeGroupSet>(&event.body)) {
         for (const std::string& slug : set->workspaces)
             if (!tables.find_workspace(slug)) return "names a workspace that does not exist";
-    } else if (const auto* started = std::get_if<EdgeStarted>(&event.body)) {
+    } else if (const auto* started = get_if<EdgeStarted>(&event.body)) {
         if (!tables.edges()->find_group(started->group))
             return "names an edge group that does not exist";
-    } else if (const auto* listed = std::get_if<ReviewListed>(&event.body)) {
+    } else if (const auto* listed = get_if<ReviewListed>(&event.body)) {
         for (const KeyRevision& item : listed->items) {
             const KeyEntry* entry = tables.find_key(item.id);
             if (!entry || entry->workspace.slug != event.envelope.workspace)
@@ -90,7 +90,7 @@ std::optional<std::string> wrong_with_names(const Tables& tables, const Event& e
     const KeyId* key = key_of(event.body);
     if (!key) return {};
     const bool exists = tables.find_key(*key) != nullptr;
-    if (!std::holds_alternative<KeyCreated>(event.body)) {
+    if (!holds_alternative<KeyCreated>(event.body)) {
         if (!exists) return "refers to a key that does not exist";
     } else if (exists) {
         return "creates a key that already exists";
@@ -182,7 +182,7 @@ bool replay_next(ReadAhead& events, Tables& tables, RestoreResult& result, HeldT
     }
     // Confirming an archive of no events continues the stream, and changes nothing else.
     std::unique_ptr<Event> substitute;
-    const auto* removal = std::get_if<DetailsRemoved>(&event->body);
+    const auto* removal = get_if<DetailsRemoved>(&event->body);
     if (removal && has_details && has_details(*removal)) {
         substitute = std::make_unique<Event>(*event);
         substitute->body = EventsArchived{};
@@ -230,7 +230,7 @@ void fill_tail(const EventLog& log, Tables& tables, RestoreResult& result) {
             result.damage = Damage{seq, item ? "is damaged" : "is missing"};
             return;
         }
-        if (const auto* used = std::get_if<KeysUsed>(&event->body)) {
+        if (const auto* used = get_if<KeysUsed>(&event->body)) {
             tables.use_tail().add(seq, *used);
         }
     }

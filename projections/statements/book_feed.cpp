@@ -55,7 +55,7 @@ bool BookFeed::read_on(std::uint64_t until) {
             if (!stored) return false;
             decode_into(stored->leaf, {}, event);
             if (!event || !take_event(*event)) return false;
-            if (const auto* used = std::get_if<KeysUsed>(&event->body)) rows += used->rows.size();
+            if (const auto* used = get_if<KeysUsed>(&event->body)) rows += used->rows.size();
         }
         work += rows;
         if (end >= position_.needed_from) position_.unsaved_work += rows;
@@ -84,13 +84,13 @@ bool BookFeed::take_customer(const NewCustomer& customer, std::uint64_t until) {
 bool BookFeed::take_event(const Event& event) {
     const Envelope& envelope = event.envelope;
     position_.time = envelope.time;
-    if (const auto* gap = std::get_if<UsageGap>(&event.body))
+    if (const auto* gap = get_if<UsageGap>(&event.body))
         gaps_.add({envelope.seq, gap->from, gap->until});
-    if (const auto* removed = std::get_if<DetailsRemoved>(&event.body))
+    if (const auto* removed = get_if<DetailsRemoved>(&event.body))
         return take_removal(envelope, *removed);
     if (envelope.seq < position_.needed_from) return true;
     if (envelope.seq == split_seq_) return take_split_format(envelope);
-    return std::visit(
+    return visit(
         [&]<class Fact>(const Fact& fact) {
             if constexpr (OneOf<Fact, KeysUsed, KeyCredited, KeyChanged, PlanSet, StatementsPosted>)
                 return take(envelope, fact);
@@ -258,7 +258,7 @@ bool BookFeed::rewind_customer(KeyState& state, std::uint64_t seq) {
         const std::optional<PastEvent> past = event_of_revision(history_, id, revision);
         if (!past) return false;
         if (past->event.envelope.seq > seq) break;
-        if (const auto* created = std::get_if<KeyCreated>(&past->event.body))
+        if (const auto* created = get_if<KeyCreated>(&past->event.body))
             state = born(past->event.envelope, *created, past->leaf);
         else
             evolve(state, past->event, past->leaf);

@@ -44,9 +44,9 @@ std::string owner_before(const EventLog& log, const KeyChanged& change, std::uin
     const auto look_at = [&](std::string_view, std::string_view seq) {
         const std::optional<Event> event = decoded_event(log, load_u64(seq));
         if (!event) return false;
-        if (const auto* created = std::get_if<KeyCreated>(&event->body))
+        if (const auto* created = get_if<KeyCreated>(&event->body))
             owner = created->settings.owner.value;
-        const auto* changed = std::get_if<KeyChanged>(&event->body);
+        const auto* changed = get_if<KeyChanged>(&event->body);
         if (changed && changed->has(Setting::owner)) owner = changed->after.owner.value;
         return !owner;
     };
@@ -75,7 +75,7 @@ FormerValues::Reading FormerValues::read_on(const EventLog& log, const Tables& t
         const std::optional<Event> event = decoded_event(log, *seq);
         if (!event) return Reading::unavailable;
         const KeyId* id = key_of(event->body);
-        if (id && !std::holds_alternative<KeyCreated>(event->body)) {
+        if (id && !holds_alternative<KeyCreated>(event->body)) {
             const ReadGuard reading = tables.read();
             const KeyEntry* key = tables.find_key(*id);
             // The tables show neither this change nor any later one yet.
@@ -94,18 +94,18 @@ void FormerValues::add(const EventLog& log, const KeyEntry& key, const Event& ev
     const auto lost = [&](TermField field, std::string_view value) {
         hashes.push_back(hash_of_former(key.workspace, field, value));
     };
-    if (const auto* changed = std::get_if<KeyChanged>(&event.body)) {
+    if (const auto* changed = get_if<KeyChanged>(&event.body)) {
         const std::string owner = owner_before(log, *changed, event.envelope.stream_revision);
         if (!owner.empty()) lost(TermField::owner, tidied(owner));
         if (changed->before.account) lost(TermField::account, to_text(*changed->before.account));
         if (!changed->before.plan.empty()) lost(TermField::plan, changed->before.plan);
         if (changed->before.expires_at || changed->before.not_before)
             hashes.push_back(hash_of_redating(key.workspace));
-    } else if (const auto* scoped = std::get_if<KeyScoped>(&event.body)) {
+    } else if (const auto* scoped = get_if<KeyScoped>(&event.body)) {
         if (scoped->before.empty()) lost(TermField::scope, "");
         for (const std::string& scope : scoped->before)
             if (std::ranges::count(scoped->after, scope) == 0) lost(TermField::scope, scope);
-    } else if (std::holds_alternative<KeySuspended>(event.body)) {
+    } else if (holds_alternative<KeySuspended>(event.body)) {
         hashes.push_back(hash_of_suspension(key.workspace));
     }
     if (hashes.empty()) return;

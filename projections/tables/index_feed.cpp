@@ -40,10 +40,10 @@ void IndexFeed::offer(const Event& event, const Digest& leaf) {
     entry_.terms.clear();
     entry_.uses.clear();
     const EventClass type = class_of(event.body);
-    if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
+    if (const auto* used = get_if<KeysUsed>(&event.body)) {
         add_checks(*used, type);
-    } else if (!std::holds_alternative<EventRemoved>(event.body)) {
-        const auto* request = std::get_if<RequestAnswered>(&event.body);
+    } else if (!holds_alternative<EventRemoved>(event.body)) {
+        const auto* request = get_if<RequestAnswered>(&event.body);
         for (const auto workspace :
              {any_in_index, workspace_in_index(tables_, envelope.workspace)}) {
             add_terms(type, workspace);
@@ -51,8 +51,8 @@ void IndexFeed::offer(const Event& event, const Digest& leaf) {
             if (request && request->is_refused()) add_terms(EventClass::refusals, workspace);
         }
     }
-    if (const auto* summary = std::get_if<UsageSummarized>(&event.body)) add_summary(*summary);
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    if (const auto* summary = get_if<UsageSummarized>(&event.body)) add_summary(*summary);
+    const auto* changed = get_if<KeyChanged>(&event.body);
     if (changed && is_sign_in(envelope.workspace, changed->after.resource))
         entry_.terms.push_back({.events = EventClass::forged_sign_ins});
     index_.add(entry_);
@@ -90,7 +90,7 @@ bool IndexFeed::find_actors(const Actor& actor) {
         if (!key) break;
         const std::optional<StoredEvent> stored = log_.read(key->state().created_seq);
         const std::optional<Event> event = stored ? decode(stored->leaf, {}) : std::nullopt;
-        const auto* created = event ? std::get_if<KeyCreated>(&event->body) : nullptr;
+        const auto* created = event ? get_if<KeyCreated>(&event->body) : nullptr;
         if (!created) return false;
         const bool is_opened = is_sign_in(event->envelope.workspace, created->settings.resource);
         openers_[id] = is_opened ? event->envelope.actor.id : KeyId{};

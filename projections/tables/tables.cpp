@@ -309,12 +309,12 @@ void Tables::apply_life_cycle(const Event& event, const KeyId& id, const Digest&
     if (holds(entry, event.envelope.seq)) return;
     if (!changing_) changing_.emplace(Changing{&entry, entry.state(), entry.use(), {}});
     Changing& now = *changing_;
-    now.only_revokes &= std::holds_alternative<KeyRevoked>(event.body);
-    if (const auto* rotated = std::get_if<KeyRotated>(&event.body)) {
+    now.only_revokes &= holds_alternative<KeyRevoked>(event.body);
+    if (const auto* rotated = get_if<KeyRotated>(&event.body)) {
         secret_uses_.begin(now.state, now.use);
         now.secrets.push_back(hash_of(rotated->digest));
     }
-    if (const auto* rehashed = std::get_if<KeyRehashed>(&event.body))
+    if (const auto* rehashed = get_if<KeyRehashed>(&event.body))
         now.secrets.push_back(hash_of(rehashed->digest));
     evolve(now.use, now.state, event);
     evolve(now.state, event, leaf);
@@ -341,7 +341,7 @@ void Tables::show_changed() {
 }
 
 void Tables::apply_workspace(const Event& event, const std::string& slug) {
-    if (std::holds_alternative<WorkspaceCreated>(event.body)) {
+    if (holds_alternative<WorkspaceCreated>(event.body)) {
         WorkspaceState created;
         evolve(created, event);
         add_workspace(std::move(created));
@@ -353,7 +353,7 @@ void Tables::apply_workspace(const Event& event, const std::string& slug) {
     evolve(state, event);
     if (kept_) kept_->narrow(state);
     reclaimer_.retire(entry.state.exchange(new WorkspaceState(std::move(state))));
-    const auto* changed = std::get_if<WorkspaceChanged>(&event.body);
+    const auto* changed = get_if<WorkspaceChanged>(&event.body);
     if (!kept_ || !changed) return;
     if (slug == system_slug && changed->before == changed->after) is_history_accepted_ = true;
     if (changed->before.empty_scopes != changed->after.empty_scopes) narrow_kept_keys();
@@ -512,8 +512,8 @@ void Tables::apply(const Event& event, const Digest& leaf) {
     const KeyId* const key = key_of(event.body);
     if (changing_ && !(key && *key == changing_->entry->id)) show_changed();
     apply_event(state_, *this, event, leaf, ledger_time());
-    if (const auto* seal = std::get_if<StreamHeadsSealed>(&event.body)) sealed_at_ = seal->at_seq;
-    const bool is_removed = std::holds_alternative<EventRemoved>(event.body);
+    if (const auto* seal = get_if<StreamHeadsSealed>(&event.body)) sealed_at_ = seal->at_seq;
+    const bool is_removed = holds_alternative<EventRemoved>(event.body);
     if (is_removed && envelope.stream.kind == StreamKind::uses)
         missing_ = MissingDetails::not_stated;
     if (feeds_.apply(event, leaf)) have_feeds_changed_ = true;
@@ -527,7 +527,7 @@ void Tables::apply_from_feed(Event& event, const Digest& leaf) {
     event.envelope.command_events = 2;
     apply(event, leaf);
     // The row that states the new balance isn't in the feed, but a credit must hold at once.
-    const auto* credited = std::get_if<KeyCredited>(&event.body);
+    const auto* credited = get_if<KeyCredited>(&event.body);
     if (!credited || !changing_ || changing_->state.seq != event.envelope.seq) return;
     const bool is_of_cost = credited->meter.empty();
     const MeterBalance* known =
@@ -690,7 +690,7 @@ std::uint64_t Tables::loaded_seq(const KeyEntry& entry) const {
 void Tables::expect(const Event& event) const {
     if (event.envelope.stream.kind != StreamKind::key) return;
     by_id_.fetch_ahead(hash_of(event.envelope.stream.key));
-    if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+    if (const auto* created = get_if<KeyCreated>(&event.body)) {
         by_digest_.fetch_ahead(hash_of(created->digest));
     }
 }

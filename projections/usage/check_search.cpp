@@ -146,9 +146,9 @@ bool CheckSearch::read(std::uint64_t seq) {
     if (!past) return false;
     const Event& event = past->event;
     reached_ = event.envelope.time;
-    if (const auto* gap = std::get_if<UsageGap>(&event.body); gap && gap->until >= since_)
+    if (const auto* gap = get_if<UsageGap>(&event.body); gap && gap->until >= since_)
         gaps_.push_back(*gap);
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     if (!used) return true;
     rows_read_ += used->rows.size();
     std::vector<const UseRow*> rows;

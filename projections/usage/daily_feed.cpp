@@ -85,7 +85,7 @@ std::size_t DailyFeed::take_event(const Event& event) {
     const UseRow* const charged = charged_row(event);
     for (const UseRow& row : rows_of(event))
         each_recorded_use(row, end_, [&](auto use) { take_use(use, row.first, &row == charged); });
-    const auto* summary = std::get_if<UsageSummarized>(&event.body);
+    const auto* summary = get_if<UsageSummarized>(&event.body);
     if (!summary) return rows_of(event).size();
     for (const StatedUse& row : summary->rows) take_stated(row);
     return summary->rows.size();

@@ -58,9 +58,9 @@ bool KeyLabels::read_on(std::uint64_t until) {
         const std::optional<Event> event = read_whole_event(log_, end_);
         if (!event) return false;
         const ReadGuard reading = tables_.read();
-        const auto* changed = std::get_if<KeyChanged>(&event->body);
+        const auto* changed = get_if<KeyChanged>(&event->body);
         if (changed && !add_change(event->envelope, *changed)) return false;
-        if (const auto* erased = std::get_if<ValuesErased>(&event->body))
+        if (const auto* erased = get_if<ValuesErased>(&event->body))
             for (const ErasedKey& key : erased->keys) add_erasure(key);
     }
     return true;
@@ -162,7 +162,7 @@ std::optional<std::string> KeyLabels::owner_at(const WorkspaceEntry& workspace, 
     if (!oldest) return tidied(key_.settings.owner);
     if (*oldest->owner == 0) return std::string();
     const std::optional<Event> event = read_whole_event(log_, oldest->made.seq);
-    const auto* changed = event ? std::get_if<KeyChanged>(&event->body) : nullptr;
+    const auto* changed = event ? get_if<KeyChanged>(&event->body) : nullptr;
     if (!changed) return {};
     return tidied(owner_before(log_, *changed, event->envelope.stream_revision));
 }

@@ -97,8 +97,8 @@ bool OldSummaries::read_on() {
     for (int read = 0; read < reads_max && events_.seek(seq, unread_.until); ++read, ++seq) {
         const std::optional<PastEvent> past = history_.event(seq);
         if (!past) return false;
-        const auto* started = std::get_if<LedgerStarted>(&past->event.body);
-        const auto* stopped = std::get_if<LedgerStopped>(&past->event.body);
+        const auto* started = get_if<LedgerStarted>(&past->event.body);
+        const auto* stopped = get_if<LedgerStopped>(&past->event.body);
         if (!started && !stopped) continue;
         if (const auto run = open_.extract(started ? started->node : stopped->node))
             runs_[run.mapped()].until = seq;

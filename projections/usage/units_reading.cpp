@@ -126,27 +126,25 @@ void UnitsReading::read_refunded_debt(const LogBefore& past) {
 
 void UnitsReading::follow_payer(const Event& event) {
     const Envelope& envelope = event.envelope;
-    if (const auto* set = std::get_if<PlanSet>(&event.body)) {
+    if (const auto* set = get_if<PlanSet>(&event.body)) {
         follow_plan(envelope, *set);
-    } else if (const auto* used = std::get_if<KeysUsed>(&event.body); used && used->is_charge()) {
+    } else if (const auto* used = get_if<KeysUsed>(&event.body); used && used->is_charge()) {
         for (const UseRow& row : used->rows) {
             const auto refund = row.key == payer_.id ? row_as<DebtRefundRow>(row) : std::nullopt;
             if (QuotaChange* rest = refund ? newest_rest(changes_) : nullptr)
                 rest->debt_refunded += static_cast<std::uint64_t>(refund->units);
         }
-    } else if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) {
+    } else if (const auto* leased = get_if<QuotaLeased>(&event.body)) {
         // Only the lease of an import ends at the moment of the key's creation.
         if (leased->of_key == payer_.id && payer_.origin == Origin::imported &&
             leased->until == payer_.created_at && leased->until >= question_.since)
             imported_ = leased->units;
     }
     if (const KeyId* key = key_of(event.body); !key || *key != question_.key) return;
-    if (const auto* created = std::get_if<KeyCreated>(&event.body))
+    if (const auto* created = get_if<KeyCreated>(&event.body))
         payer_ = born(envelope, *created, {});
-    if (const auto* changed = std::get_if<KeyChanged>(&event.body))
-        follow_change(envelope, *changed);
-    if (const auto* bought = std::get_if<KeyCredited>(&event.body);
-        bought && bought->meter.empty()) {
+    if (const auto* changed = get_if<KeyChanged>(&event.body)) follow_change(envelope, *changed);
+    if (const auto* bought = get_if<KeyCredited>(&event.body); bought && bought->meter.empty()) {
         old_credits_.add(envelope.seq, bought->net_units());
         if (envelope.time >= credits_since_) paid_debts_ += bought->spent;
     }
@@ -225,7 +223,7 @@ void UnitsReading::find_stays(const LogBefore& past) {
     std::uint64_t left = std::max(past.seq_from(day), payer_.created_seq);
     for (const std::uint64_t end = log_.next_seq(); changes.seek(left, end); ++left) {
         const std::optional<PastEvent> read = past.history.event(left);
-        const auto* changed = read ? std::get_if<KeyChanged>(&read->event.body) : nullptr;
+        const auto* changed = read ? get_if<KeyChanged>(&read->event.body) : nullptr;
         if (changed && changed->before.account == payer_.id) keys.insert(changed->key);
     }
     for (const KeyId& key : keys)
@@ -239,8 +237,8 @@ void UnitsReading::follow_member(const Event& event) {
     for (const UseRow& row : rows_of(event))
         for (auto [stay, end] = stays_.equal_range(row.key); stay != end; ++stay)
             stay->second.add(row, envelope.seq);
-    const auto* created = std::get_if<KeyCreated>(&event.body);
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    const auto* created = get_if<KeyCreated>(&event.body);
+    const auto* changed = get_if<KeyChanged>(&event.body);
     if (!created && !(changed && moves_its_key(*changed))) return;
     if ((created ? created->settings : changed->after).account == payer_.id) {
         UnitsQuestion question = question_;

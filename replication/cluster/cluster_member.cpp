@@ -48,11 +48,11 @@ constexpr const char* yes = "1";
 // An edge is a node of its own kind: who takes it over must not have all keys by that.
 bool may_say(const MemberNodes& nodes, NodeId from, const Command& command) {
     // Nobody knows whether another node has deleted its files.
-    const auto* finish = std::get_if<FinishErasure>(&command);
+    const auto* finish = get_if<FinishErasure>(&command);
     if (finish && NodeId{finish->finished.node} != from) return false;
     const auto node = nodes.find(static_cast<std::uint64_t>(from));
     const bool votes = node != nodes.end() && !node->second.edge && !node->second.removed;
-    return votes || !std::holds_alternative<CreateKey>(command);
+    return votes || !holds_alternative<CreateKey>(command);
 }
 
 constexpr std::chrono::milliseconds leader_asked_again_after{5};

@@ -33,7 +33,7 @@ Result<KnownCluster, std::string> known_cluster(EventLog& log, std::string origi
     // committed, and the node may still be a member: it does not count.
     for (const StoredEvent& stored : events_behind(log)) {
         const auto event = decode(stored.leaf, stored.personal);
-        const auto* added = event ? std::get_if<NodeAdded>(&event->body) : nullptr;
+        const auto* added = event ? get_if<NodeAdded>(&event->body) : nullptr;
         if (added) evolve(known.others, *added);
     }
     const std::uint64_t self = which == Including::others ? node_id(log).value_or(0) : 0;

@@ -33,49 +33,49 @@ std::vector<EventBody> bodies_of(const RecordUses& uses) {
 }
 
 std::vector<EventBody> bodies_of(const Command& command) {
-    return std::visit(Overloaded{
-                          [](const RecordUses& c) { return bodies_of(c); },
-                          [](const RecordHistoryReads& c) {
-                              std::vector<EventBody> all(c.reads.begin(), c.reads.end());
-                              all.insert(all.end(), c.requests.begin(), c.requests.end());
-                              return all;
-                          },
-                          [](const RehashKeys& c) {
-                              return std::vector<EventBody>(c.keys.begin(), c.keys.end());
-                          },
-                          [](const RecordStart& c) { return std::vector<EventBody>{c.start}; },
-                          [](const RecordStop& c) { return std::vector<EventBody>{c.stop}; },
-                          [](const RecordSettings& c) { return std::vector<EventBody>{c.stated}; },
-                          [](const AddNode& c) { return std::vector<EventBody>{c.added}; },
-                          [](const RotateLogKey& c) { return std::vector<EventBody>{c.rotated}; },
-                          [](const FinishErasure& c) { return std::vector<EventBody>{c.finished}; },
-                          [](const LeaseQuota& c) {
-                              QuotaLeased wanted;
-                              wanted.of_key = c.key;
-                              wanted.holder = c.holder;
-                              wanted.units = c.units;
-                              return std::vector<EventBody>{wanted};
-                          },
-                          [](const ReturnQuota& c) {
-                              QuotaReturned returned;
-                              returned.of_key = c.key;
-                              returned.holder = c.holder;
-                              returned.spent = c.spent;
-                              return std::vector<EventBody>{returned};
-                          },
-                          [](const CreateKey& c) {
-                              KeyCreated wanted;
-                              wanted.key = c.key;
-                              wanted.environment = c.environment;
-                              wanted.settings.name = c.settings.name;
-                              wanted.scopes = c.scopes;
-                              wanted.digest = c.digest;
-                              wanted.hint = c.hint;
-                              return std::vector<EventBody>{wanted};
-                          },
-                          [](const auto&) { return std::vector<EventBody>(); },
-                      },
-                      command);
+    return visit(Overloaded{
+                     [](const RecordUses& c) { return bodies_of(c); },
+                     [](const RecordHistoryReads& c) {
+                         std::vector<EventBody> all(c.reads.begin(), c.reads.end());
+                         all.insert(all.end(), c.requests.begin(), c.requests.end());
+                         return all;
+                     },
+                     [](const RehashKeys& c) {
+                         return std::vector<EventBody>(c.keys.begin(), c.keys.end());
+                     },
+                     [](const RecordStart& c) { return std::vector<EventBody>{c.start}; },
+                     [](const RecordStop& c) { return std::vector<EventBody>{c.stop}; },
+                     [](const RecordSettings& c) { return std::vector<EventBody>{c.stated}; },
+                     [](const AddNode& c) { return std::vector<EventBody>{c.added}; },
+                     [](const RotateLogKey& c) { return std::vector<EventBody>{c.rotated}; },
+                     [](const FinishErasure& c) { return std::vector<EventBody>{c.finished}; },
+                     [](const LeaseQuota& c) {
+                         QuotaLeased wanted;
+                         wanted.of_key = c.key;
+                         wanted.holder = c.holder;
+                         wanted.units = c.units;
+                         return std::vector<EventBody>{wanted};
+                     },
+                     [](const ReturnQuota& c) {
+                         QuotaReturned returned;
+                         returned.of_key = c.key;
+                         returned.holder = c.holder;
+                         returned.spent = c.spent;
+                         return std::vector<EventBody>{returned};
+                     },
+                     [](const CreateKey& c) {
+                         KeyCreated wanted;
+                         wanted.key = c.key;
+                         wanted.environment = c.environment;
+                         wanted.settings.name = c.settings.name;
+                         wanted.scopes = c.scopes;
+                         wanted.digest = c.digest;
+                         wanted.hint = c.hint;
+                         return std::vector<EventBody>{wanted};
+                     },
+                     [](const auto&) { return std::vector<EventBody>(); },
+                 },
+                 command);
 }
 
 // Takes the body into the command that those before it have begun; false if it is of another kind.
@@ -84,30 +84,30 @@ bool join(Command& command, bool is_first, EventBody body) {
         if (is_first) command = std::move(begun);
         return is_first;
     };
-    return std::visit(
+    return visit(
         Overloaded{
             [&](KeysUsed& used) {
                 if (is_first) command = RecordUses{used.flush, {}};
-                auto* uses = std::get_if<RecordUses>(&command);
+                auto* uses = get_if<RecordUses>(&command);
                 if (!uses || uses->flush != used.flush) return false;
                 std::move(used.rows.begin(), used.rows.end(), std::back_inserter(uses->rows));
                 return true;
             },
             [&](HistoryRead& read) {
                 if (is_first) command = RecordHistoryReads{};
-                auto* reads = std::get_if<RecordHistoryReads>(&command);
+                auto* reads = get_if<RecordHistoryReads>(&command);
                 if (reads) reads->reads.push_back(std::move(read));
                 return reads != nullptr;
             },
             [&](RequestAnswered& request) {
                 if (is_first) command = RecordHistoryReads{};
-                auto* reads = std::get_if<RecordHistoryReads>(&command);
+                auto* reads = get_if<RecordHistoryReads>(&command);
                 if (reads) reads->requests.push_back(std::move(request));
                 return reads != nullptr;
             },
             [&](const KeyRehashed& rehashed) {
                 if (is_first) command = RehashKeys{};
-                auto* rehash = std::get_if<RehashKeys>(&command);
+                auto* rehash = get_if<RehashKeys>(&command);
                 if (rehash) rehash->keys.push_back(rehashed);
                 return rehash != nullptr;
             },
@@ -135,18 +135,13 @@ bool join(Command& command, bool is_first, EventBody body) {
 }  // namespace
 
 bool may_be_passed(const Command& command) {
-    return std::holds_alternative<RecordUses>(command) ||
-           std::holds_alternative<RecordHistoryReads>(command) ||
-           std::holds_alternative<RehashKeys>(command) ||
-           std::holds_alternative<RecordStart>(command) ||
-           std::holds_alternative<RecordStop>(command) ||
-           std::holds_alternative<RecordSettings>(command) ||
-           std::holds_alternative<AddNode>(command) ||
-           std::holds_alternative<RotateLogKey>(command) ||
-           std::holds_alternative<FinishErasure>(command) ||
-           std::holds_alternative<LeaseQuota>(command) ||
-           std::holds_alternative<ReturnQuota>(command) ||
-           std::holds_alternative<CreateKey>(command);
+    return holds_alternative<RecordUses>(command) ||
+           holds_alternative<RecordHistoryReads>(command) ||
+           holds_alternative<RehashKeys>(command) || holds_alternative<RecordStart>(command) ||
+           holds_alternative<RecordStop>(command) || holds_alternative<RecordSettings>(command) ||
+           holds_alternative<AddNode>(command) || holds_alternative<RotateLogKey>(command) ||
+           holds_alternative<FinishErasure>(command) || holds_alternative<LeaseQuota>(command) ||
+           holds_alternative<ReturnQuota>(command) || holds_alternative<CreateKey>(command);
 }
 
 std::size_t encoded_bytes_max(const UseRow& row) {

@@ -61,7 +61,7 @@ Result<LostHistory, LogFault> with_lost_period(const EventLog& log, LostHistory 
     const auto cursor = log.scan(lost.kept);
     while (const auto item = cursor->next()) {
         const auto event = decode(item->leaf, item->personal);
-        if (!event || !std::holds_alternative<LedgerStarted>(event->body)) continue;
+        if (!event || !holds_alternative<LedgerStarted>(event->body)) continue;
         lost.until = event->envelope.time;
         break;
     }

@@ -6,7 +6,7 @@ namespace keyledger { inline namespace replication {
 namespace {
 
 bool is_flush(const Event& event) {
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     return used && used->flush.number != 0;
 }
 
@@ -21,7 +21,7 @@ void Applier::show(std::span<const SealedEvent> events) {
     tables_.publish();
     log_.set_ledger_time(tables_.ledger_time());
     for (const SealedEvent& sealed : events) {
-        const auto* removed = std::get_if<DetailsRemoved>(&sealed.event.body);
+        const auto* removed = get_if<DetailsRemoved>(&sealed.event.body);
         if (removed && removed->details == Details::uses)
             log_.set_details_from(removed->before, removed->until);
     }

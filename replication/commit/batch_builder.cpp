@@ -26,23 +26,20 @@ namespace {
 // left out: administrators need these to revoke keys.
 bool creates(const Submission& submission, const LedgerView& state) {
     const Command& command = submission.command;
-    if (const auto* set = std::get_if<SetCustomer>(&command))
+    if (const auto* set = get_if<SetCustomer>(&command))
         return !state.customer(set->workspace, tidied(set->owner));
-    if (const auto* adopt = std::get_if<AdoptCustomers>(&command)) return !adopt->is_dry_run;
-    return std::holds_alternative<ImportKeys>(command) ||
-           std::holds_alternative<OpenReview>(command) ||
-           std::holds_alternative<CreateWorkspace>(command) ||
-           std::holds_alternative<CreatePlan>(command) ||
-           (std::holds_alternative<CreateKey>(command) && submission.authority);
+    if (const auto* adopt = get_if<AdoptCustomers>(&command)) return !adopt->is_dry_run;
+    return holds_alternative<ImportKeys>(command) || holds_alternative<OpenReview>(command) ||
+           holds_alternative<CreateWorkspace>(command) || holds_alternative<CreatePlan>(command) ||
+           (holds_alternative<CreateKey>(command) && submission.authority);
 }
 
 // Whether checks are billed differently from this command on.
 bool changes_payer(const Command& command) {
     constexpr std::uint32_t payers = bit_of(Setting::owner) | bit_of(Setting::account);
-    const auto* change = std::get_if<ChangeKey>(&command);
-    return (change && (change->changed & payers) != 0) ||
-           std::holds_alternative<SetCustomer>(command) ||
-           std::holds_alternative<CloseAccount>(command);
+    const auto* change = get_if<ChangeKey>(&command);
+    return (change && (change->changed & payers) != 0) || holds_alternative<SetCustomer>(command) ||
+           holds_alternative<CloseAccount>(command);
 }
 
 // A refund or recount that is based on part of the history would stay wrong. But damage must not
@@ -56,7 +53,7 @@ bool needs_complete_reads(const Submission& submission) {
                !OneOf<Kind, UseKey, OpenSession, RevokeKey, RevokeKeys, RevokeDigests, SuspendKey,
                       RotateKey, RetireSecrets>;
     };
-    return std::visit(needs, static_cast<const AnyCommand&>(submission.command));
+    return visit(needs, submission.command);
 }
 
 Submission signed_in_as(Submission submission, const ActingIdentity& identity) {
@@ -68,7 +65,7 @@ Submission signed_in_as(Submission submission, const ActingIdentity& identity) {
 
 // An erasure can't find records that still wait on a node, and a later one can't link them.
 bool has_missed_erasure(const Submission& submission, const LedgerView& state) {
-    const auto* records = std::get_if<RecordHistoryReads>(&submission.command);
+    const auto* records = get_if<RecordHistoryReads>(&submission.command);
     if (!records || state.retention().recent_erasures.empty()) return false;
     const Timestamp erased_at = state.retention().recent_erasures.back().time;
     const auto is_older = [&](const auto& record) { return record.first <= erased_at; };
@@ -171,7 +168,7 @@ std::optional<Result<Receipt>> BatchBuilder::answered_before(const Idempotency& 
 void BatchBuilder::fill(Event& event, const Submission& submission, Draft&& draft,
                         std::size_t position, std::size_t count, Timestamp now) {
     Envelope& envelope = event.envelope;
-    const bool is_new_key = std::holds_alternative<KeyCreated>(draft.body);
+    const bool is_new_key = holds_alternative<KeyCreated>(draft.body);
     const StreamHead head = is_new_key ? StreamHead{} : growing_.view().head(draft.stream);
     envelope.time = now;
     envelope.workspace = std::move(draft.workspace);
@@ -185,7 +182,7 @@ void BatchBuilder::fill(Event& event, const Submission& submission, Draft&& draf
     envelope.command_events = position == 0 ? static_cast<std::uint32_t>(count) : 0;
     event.body = std::move(draft.body);
     // Its window was taken from when it was decided: whoever applies it must know where.
-    if (auto* used = std::get_if<KeysUsed>(&event.body); used && used->flush.number == 0) {
+    if (auto* used = get_if<KeysUsed>(&event.body); used && used->flush.number == 0) {
         used->flush.node = tables_.own_run().node;
         used->flush.boot = tables_.own_run().boot;
     }
@@ -197,8 +194,8 @@ void BatchBuilder::seal(const Submission& submission, std::span<Draft> drafts, T
     BufferedRandom buffered(random_);
     Random& random = drafts.size() >= buffered_events_min ? buffered : random_;
     for (std::size_t i = 0; i < drafts.size(); ++i) {
-        if (std::holds_alternative<RecordUses>(submission.command) ||
-            std::holds_alternative<RecordEdgeUses>(submission.command))
+        if (holds_alternative<RecordUses>(submission.command) ||
+            holds_alternative<RecordEdgeUses>(submission.command))
             give_way();
         Event event;
         fill(event, submission, std::move(drafts[i]), i, drafts.size(), now);
@@ -215,7 +212,7 @@ void BatchBuilder::seal(const Submission& submission, std::span<Draft> drafts, T
 Result<Decision> BatchBuilder::decide_from(Readings* readings, const Submission& submission,
                                            Timestamp now) {
     PendingView& view = growing_.view();
-    if (!std::holds_alternative<UseKey>(submission.command)) view.answer_from(readings);
+    if (!holds_alternative<UseKey>(submission.command)) view.answer_from(readings);
     Result<Decision> decision = decide(view, submission, now);
     view.answer_from(nullptr);
     if (readings && readings->has_missed()) return Rejection{Refusal::stale_revision};
@@ -224,7 +221,7 @@ Result<Decision> BatchBuilder::decide_from(Readings* readings, const Submission&
 
 Result<void> BatchBuilder::start_due_plans(const Command& command, Timestamp now,
                                            Readings* readings) {
-    const auto* use = std::get_if<UseKey>(&command);
+    const auto* use = get_if<UseKey>(&command);
     if (now < first_due_plan_ && !(use && customer_to_recount(growing_.view(), *use, now)))
         return {};
     std::vector<KeyId> due = due_customers(growing_.view(), command, now);
@@ -255,7 +252,7 @@ Result<Receipt> BatchBuilder::add_use(const Submission& submission, Readings* re
 
 // `event` holds one check: the key's row, and perhaps its account's, which stay together.
 void BatchBuilder::join(Draft event, Timestamp decided_at) {
-    std::vector<UseRow>& rows = std::get<KeysUsed>(event.body).rows;
+    std::vector<UseRow>& rows = get<KeysUsed>(event.body).rows;
     std::size_t bytes = 0;
     for (const UseRow& row : rows) bytes += stored_bytes(row) + row_widening_bytes;
     if (uses_ && uses_->bytes + bytes > use_rows_bytes_max) {
@@ -264,7 +261,7 @@ void BatchBuilder::join(Draft event, Timestamp decided_at) {
     }
     for (const UseRow& row : rows) growing_.view().count(row);
     if (uses_) {
-        std::ranges::move(rows, std::back_inserter(std::get<KeysUsed>(uses_->event.body).rows));
+        std::ranges::move(rows, std::back_inserter(get<KeysUsed>(uses_->event.body).rows));
     } else {
         uses_.emplace(OpenUses{.event = std::move(event)});
     }
@@ -291,12 +288,12 @@ void BatchBuilder::add_loss(const LostHistory& lost) {
 Result<Receipt> BatchBuilder::add(const Submission& submission, Readings* readings) {
     const ReadWatch reads;
     end_uses();
-    const auto* refund = std::get_if<RefundKey>(&submission.command);
+    const auto* refund = get_if<RefundKey>(&submission.command);
     if (refund && refund->receipt && refund->receipt->keyed)
         return CheckBatches(*this, readings).refund_keyed(submission, *refund->receipt->keyed);
     if (submission.idempotency) {
         if (auto before = answered_before(*submission.idempotency)) {
-            const auto* use = std::get_if<UseKey>(&submission.command);
+            const auto* use = get_if<UseKey>(&submission.command);
             if (!use || !*before) return std::move(*before);
             const std::optional<Digest> next_slot = CheckBatches(*this).claim(submission);
             if (!next_slot) {
@@ -321,9 +318,9 @@ Result<Receipt> BatchBuilder::add(const Submission& submission, Readings* readin
     if (reads.has_failed() && needs_complete_reads(submission))
         return Rejection{Refusal::stale_revision};
     // A node says only once what it has spent of a lease. So the return stands, but pays no debt.
-    if (reads.has_failed() && std::holds_alternative<ReturnQuota>(submission.command)) {
+    if (reads.has_failed() && holds_alternative<ReturnQuota>(submission.command)) {
         std::erase_if(decision.events, [](const Draft& event) {
-            return !std::holds_alternative<QuotaReturned>(event.body);
+            return !holds_alternative<QuotaReturned>(event.body);
         });
     }
     Receipt receipt;

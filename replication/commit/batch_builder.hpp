@@ -64,7 +64,7 @@ public:
     void end_uses();
     // Whether it is one of those.
     static bool may_share(const Submission& submission) {
-        return !submission.idempotency && std::holds_alternative<UseKey>(submission.command);
+        return !submission.idempotency && holds_alternative<UseKey>(submission.command);
     }
 
     // Adds the record of a restore or recovery, whose period ends now at the latest. This is

@@ -74,7 +74,7 @@ Draft event_without_rows() {
 
 // The rows of one check in the event of its batch.
 std::span<const UseRow> rows_at_position(const Event& event, std::size_t position) {
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     if (!used || !event.envelope.idempotency) return {};
     const BatchMark mark(event.envelope.idempotency->request);
     std::span<const UseRow> rest = used->rows;
@@ -89,7 +89,7 @@ std::span<const UseRow> rows_at_position(const Event& event, std::size_t positio
 
 // The rows of a check with an Idempotency-Key. None if the slot is that of another request.
 std::span<const UseRow> rows_of_charge(const Event* event, const IdempotencyRow& charge) {
-    const auto* used = event ? std::get_if<KeysUsed>(&event->body) : nullptr;
+    const auto* used = event ? get_if<KeysUsed>(&event->body) : nullptr;
     if (!used || used->is_charge()) return {};
     if (charge.shared == 0) return used->rows;
     const SharedCheck* check = shared_check_in(*event, charge);
@@ -198,7 +198,7 @@ void CheckBatches::decide_checks(const CheckBatch& checks, const Digest& slot,
         if (decision->events.empty()) continue;
         builder_.join(std::move(decision->events.front()), given.now);
         // Rows are large, and most checks have two.
-        std::get<KeysUsed>(builder_.uses_->event.body).rows.reserve(2 * checks.uses.size());
+        get<KeysUsed>(builder_.uses_->event.body).rows.reserve(2 * checks.uses.size());
         mark.set_charged(i);
         if (!use->idempotency) continue;
         const std::uint64_t claim = claim_of(checks.sender, checks.tag, i);

@@ -22,7 +22,7 @@ std::vector<KeyId> due_customers(const LedgerView& view, const Command& command,
         if (key && key->settings.account) key = view.key(*key->settings.account);
         if (key && is_next_plan_due(*key, now)) due.push_back(key->id);
     };
-    std::visit(
+    visit(
         [&]<class Kind>(const Kind& asked) {
             if constexpr (OneOf<Kind, UseKey>) {
                 add(view.key_of_digest(asked.digest));

@@ -42,7 +42,7 @@ const TreeWriter* GrowingBatch::tree_of_log() const {
 void GrowingBatch::append(Event&& event, StoredEvent&& stored) {
     const Digest leaf = stored_leaf_hash(stored.leaf);
     bytes_ += stored.leaf.size() + stored.personal.size();
-    const bool creates = std::holds_alternative<KeyCreated>(event.body);
+    const bool creates = holds_alternative<KeyCreated>(event.body);
     const KeyId* changed = creates ? nullptr : key_of(event.body);
     append_index_rows(batch_.rows, event, changed ? view_.key(*changed) : nullptr,
                       view_.formats().agreed);
@@ -62,7 +62,7 @@ std::optional<std::string_view> GrowingBatch::misfit_of(const Event& event) cons
     if (envelope.time < view_.ledger_time()) return "is earlier than the event before it";
     const StreamHead head = view_.head(envelope.stream);
     const bool is_linked =
-        envelope.previous == head.leaf || std::holds_alternative<EventRemoved>(event.body);
+        envelope.previous == head.leaf || holds_alternative<EventRemoved>(event.body);
     if (envelope.stream_revision != head.revision + 1 || !is_linked)
         return "does not match the previous event of its stream";
     if (!is_plausible(event)) return "contains an impossible value";
@@ -70,7 +70,7 @@ std::optional<std::string_view> GrowingBatch::misfit_of(const Event& event) cons
     const auto has_known_key = [this](const UseRow& row) {
         return tables_.find_key(row.key) != nullptr || view_.key(row.key) != nullptr;
     };
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     if (used && !std::ranges::all_of(used->rows, has_known_key))
         return "counts checks of a key that does not exist";
     return {};

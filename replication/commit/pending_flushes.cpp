@@ -13,13 +13,13 @@ constexpr std::size_t flush_runs_max = 4;
 constexpr std::size_t run_rows_min = 64;
 
 const std::vector<UseRow>& flushed_rows(const SealedEvent& sealed) {
-    return std::get<KeysUsed>(sealed.event.body).rows;
+    return get<KeysUsed>(sealed.event.body).rows;
 }
 
 }  // namespace
 
 bool PendingFlushes::add_last(const std::vector<SealedEvent>& events) {
-    const auto* used = std::get_if<KeysUsed>(&events.back().event.body);
+    const auto* used = get_if<KeysUsed>(&events.back().event.body);
     if (!used || used->flush.number == 0 || used->rows.empty()) return false;
     const std::vector<UseRow>& rows = used->rows;
     const std::size_t last = events.size() - 1;

@@ -22,15 +22,15 @@ namespace {
 
 // Older formats state a recount as a return of this node.
 std::optional<QuotaReturned> as_return(const Event& event) {
-    if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) return *returned;
-    const auto* recounted = std::get_if<QuotaRecounted>(&event.body);
+    if (const auto* returned = get_if<QuotaReturned>(&event.body)) return *returned;
+    const auto* recounted = get_if<QuotaRecounted>(&event.body);
     if (!recounted || !recounted->new_windows) return std::nullopt;
     return QuotaReturned{.of_key = recounted->of_key, .holder = {.node = recount_node}};
 }
 
 // Under which ID the index of streams lists the event.
 KeyId stream_id_of(const Event& event) {
-    const auto* set = std::get_if<PlanSet>(&event.body);
+    const auto* set = get_if<PlanSet>(&event.body);
     return set ? plan_id(event.envelope.workspace, set->slug) : event.envelope.stream.key;
 }
 
@@ -52,7 +52,7 @@ void PendingHistory::clear() {
 void PendingHistory::note(const Event& event) {
     if (const std::optional<QuotaReturned> returned = as_return(event)) {
         returned_.push_back(*returned);
-    } else if (std::holds_alternative<StatementsPosted>(event.body)) {
+    } else if (holds_alternative<StatementsPosted>(event.body)) {
         posted_seq_ = event.envelope.seq;
     }
 }
@@ -130,7 +130,7 @@ bool PendingHistory::bills_earlier_use(const KeyChanged& move) const {
         return true;
     // Otherwise only the bill tells an adoption from a sign-up. It is the customer's first row.
     const auto opens = [&](const Event& event) {
-        const auto* used = std::get_if<KeysUsed>(&event.body);
+        const auto* used = get_if<KeysUsed>(&event.body);
         const UseRow* row = used && used->is_charge() ? &used->rows.front() : nullptr;
         return row != nullptr && row->key == account.id && row_as<OpeningBillRow>(*row);
     };
@@ -159,7 +159,7 @@ std::optional<KeyId> PendingHistory::account_at(const KeyId& id, Timestamp time)
     };
     undo(difference(entry->state().settings, view_.key(id)->settings));
     for (const Event* event : events_after(id, entry->state().revision, 0, time))
-        if (const auto* changed = std::get_if<KeyChanged>(&event->body)) undo(*changed);
+        if (const auto* changed = get_if<KeyChanged>(&event->body)) undo(*changed);
     // The opening bill lacks the checks that weren't recorded yet.
     return adopter ? adopter : account;
 }
@@ -180,13 +180,13 @@ std::vector<PastTerms> PendingHistory::terms_since(const KeyId& id, Timestamp ti
             for (const Event* edit : events_after(stream, plan.revision, plan.seq, from)) {
                 if (edit->envelope.time <= until)
                     terms.push_back(terms_under(*then, settings, edit->envelope.time));
-                if (const auto* set = std::get_if<PlanSet>(&edit->body)) then = &set->before;
+                if (const auto* set = get_if<PlanSet>(&edit->body)) then = &set->before;
             }
         }
         terms.push_back(terms_under(*then, settings, from));
     };
     for (const Event* event : events_after(id, key.revision, key.seq, time)) {
-        const auto* changed = std::get_if<KeyChanged>(&event->body);
+        const auto* changed = get_if<KeyChanged>(&event->body);
         // Nodes start a next plan by their own clocks, before the leader records it.
         const Timestamp from =
             changed ? changed->effective_at.value_or(event->envelope.time) : time;
@@ -209,7 +209,7 @@ std::optional<Timestamp> PendingHistory::joined_start(const KeyId& id, Timestamp
     const std::optional<Timestamp> due = committed.settings.next_plan_at;
     if (!sealed_ || !due || !is_short_period(*due, boundary)) return {};
     const auto starts_calendar = [&](const SealedEvent& pending) {
-        const auto* changed = std::get_if<KeyChanged>(&pending.event.body);
+        const auto* changed = get_if<KeyChanged>(&pending.event.body);
         return changed && changed->key == id && changed->effective_at &&
                calendar ==
                    billing_calendar(changed->quota_after(), committed.settings.billing_anchor);

@@ -84,8 +84,8 @@ void PendingView::end_quota_leases(const EdgeStopped& stopped) {
 
 // It runs before the event is applied, while the key still has the leases that the event ends.
 void PendingView::carry_leases(const Event& event) {
-    if (const auto* returned = std::get_if<QuotaReturned>(&event.body)) carried_.remove(*returned);
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    if (const auto* returned = get_if<QuotaReturned>(&event.body)) carried_.remove(*returned);
+    const auto* changed = get_if<KeyChanged>(&event.body);
     if (!changed || !changed->changes_quota()) return;
     QuotaLeases ended = quota_leases(changed->key), left = ended;
     evolve(left, *changed);
@@ -167,7 +167,7 @@ void PendingView::apply_created(const Event& event, const KeyCreated& created, c
 }
 
 void PendingView::apply_life_cycle(const Event& event, const KeyId& id, const Digest& leaf) {
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    const auto* changed = get_if<KeyChanged>(&event.body);
     if (changed && (changed->has(Setting::owner) || changed->has(Setting::account) ||
                     changed->has(Setting::plan)))
         unindexed_.push_back(id);
@@ -177,8 +177,7 @@ void PendingView::apply_life_cycle(const Event& event, const KeyId& id, const Di
     with_plan(state);
     if (state.is_customer()) new_customers_.emplace(state.settings.owner, state.id);
     digests_[state.secrets.back().digest] = id;
-    if (const auto* rehashed = std::get_if<KeyRehashed>(&event.body))
-        digests_[rehashed->digest] = id;
+    if (const auto* rehashed = get_if<KeyRehashed>(&event.body)) digests_[rehashed->digest] = id;
 }
 
 void PendingView::apply_last(const std::vector<SealedEvent>& events) {
@@ -217,7 +216,7 @@ const KeyState* PendingView::key(const KeyId& id) const {
     if (found != keys_.end()) return found->second;
     if (const auto unbuilt = unbuilt_.find(id); unbuilt != unbuilt_.end()) {
         const auto& [event, leaf] = (*sealed_)[unbuilt->second];
-        const auto& created = std::get<KeyCreated>(event.body);
+        const auto& created = get<KeyCreated>(event.body);
         return &with_plan(add_state(id) = born(event.envelope, created, leaf));
     }
     const KeyEntry* entry = tables_.find_key(id);

@@ -81,7 +81,7 @@ void Readings::Entry::add(const Event& event) {
     if (!reading || event.envelope.seq < end) return;
     end = event.envelope.seq + 1;
     // The removal may have taken details away while they were being read.
-    const auto* removed = std::get_if<DetailsRemoved>(&event.body);
+    const auto* removed = get_if<DetailsRemoved>(&event.body);
     if ((removed && removed->details == Details::uses) || !reading->add(event)) reading.reset();
 }
 
@@ -109,7 +109,7 @@ void Readings::catch_up(std::uint64_t end, const EventAt& event_at) {
             for (auto [at, last] = by_key.equal_range(id); at != last; ++at)
                 at->second->add(*event);
         };
-        const auto* used = std::get_if<KeysUsed>(&event->body);
+        const auto* used = get_if<KeysUsed>(&event->body);
         const KeyId* key = key_of(event->body);
         if (!key) key = key_of_lease(event->body);
         for (Entry* entry : used || key ? of_any_key : all) entry->add(*event);

@@ -48,16 +48,16 @@ std::optional<ReceivedEvent> received_event(const ErasureExcerpt& sent, Timestam
 
 // Whether a feed may carry the event, and the tables have what it refers to.
 bool fits_edge_tables(const Tables& tables, const Event& event) {
-    if (const auto* created = std::get_if<KeyCreated>(&event.body))
+    if (const auto* created = get_if<KeyCreated>(&event.body))
         return !tables.find_key(created->key) && tables.find_workspace(event.envelope.workspace);
     if (const KeyId* key = key_of(event.body)) return tables.find_key(*key) != nullptr;
-    if (const auto* changed = std::get_if<WorkspaceChanged>(&event.body))
+    if (const auto* changed = get_if<WorkspaceChanged>(&event.body))
         return tables.find_workspace(changed->after.slug) != nullptr;
-    if (std::holds_alternative<PlanSet>(event.body))
+    if (holds_alternative<PlanSet>(event.body))
         return tables.find_workspace(event.envelope.workspace) != nullptr;
-    if (std::holds_alternative<TokenKeySet>(event.body))
+    if (holds_alternative<TokenKeySet>(event.body))
         return tables.find_workspace(system_slug) != nullptr;
-    const auto* erased = std::get_if<ValuesErased>(&event.body);
+    const auto* erased = get_if<ValuesErased>(&event.body);
     return erased != nullptr && std::ranges::all_of(erased->keys, [&](const ErasedKey& one) {
                return tables.find_key(one.key) != nullptr;
            });
@@ -246,7 +246,7 @@ FeedReader::Verdict FeedReader::take_message(const FeedProof& proof) {
     // Just after a rotation, the newest checkpoint may bear only a key that this edge never had.
     if (verdict == ReceiptVerdict::bad_signature) return {};
     const std::optional<Event> event = decode(*receipt->extra, {});
-    const auto* sealed = event ? std::get_if<FeedSealed>(&event->body) : nullptr;
+    const auto* sealed = event ? get_if<FeedSealed>(&event->body) : nullptr;
     if (verdict != ReceiptVerdict::good || !sealed)
         return feed_mismatch("the checkpoint does not prove the seal");
     const auto stated = std::ranges::find(sealed->heads, group_, &SealedFeed::group);

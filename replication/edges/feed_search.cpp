@@ -15,7 +15,7 @@ namespace {
 
 // Most lasting events of `system` are seals, so its feed events are looked up by type.
 template <class... Facts>
-std::vector<EventClass> fed_classes(const std::variant<Facts...>& /*any*/) {
+std::vector<EventClass> fed_classes(TypeList<Facts...> /*list*/) {
     std::vector<EventClass> classes{class_of(WorkspaceChanged{}), class_of(ValuesErased{}),
                                     class_of(TokenKeySet{})};
     constexpr std::array is_of_key{OfOneKey<Facts>...};
@@ -45,7 +45,7 @@ FeedSearch::FeedSearch(const EventLog& log, const Tables& tables, GroupFeed feed
       batch_{.after = after, .head = feed_.head},
       end_(after),
       next_seq_(after.seq + 1) {
-    static const std::vector<EventClass> system_classes = fed_classes(EventBody());
+    static const std::vector<EventClass> system_classes = fed_classes(AnyFact{});
     for (const EventClass type : system_classes)
         cursor_.add({type, workspace_in_index(tables, system_slug)});
     for (const std::string& slug : feed_.scope->workspaces)
@@ -89,7 +89,7 @@ void FeedSearch::add(const Event& event, StoredEvent stored) {
     end_ = {event.envelope.seq, leaf_hash(stored.leaf)};
     last_stream_ = event.envelope.stream;
     bytes_ += stored.leaf.size() + stored.personal.size();
-    if (const auto* erased = std::get_if<ValuesErased>(&event.body)) {
+    if (const auto* erased = get_if<ValuesErased>(&event.body)) {
         batch_.events.emplace_back(ErasureExcerpt{end_, own_part_of(*erased)});
         return;
     }

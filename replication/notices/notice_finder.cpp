@@ -110,7 +110,7 @@ void NoticeFinder::read_events(std::uint64_t newest, Timestamp now) {
 void NoticeFinder::look_at(const Event& event, Timestamp now) {
     const ReadGuard reading = tables_.read();
     const std::uint64_t seq = event.envelope.seq;
-    if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
+    if (const auto* used = get_if<KeysUsed>(&event.body)) {
         for (const UseRow& row : used->rows) {
             if (!row.meters->balances.empty()) look_at_named_quotas(row.key, event.envelope, &row);
             const bool is_overage =
@@ -126,9 +126,9 @@ void NoticeFinder::look_at(const Event& event, Timestamp now) {
             if (!read_wanted(tables_.find_key(row.key), NoticeType::used_after_end)) continue;
             if (const auto notice = due_use_after_end(key_, row)) offer(*notice);
         }
-    } else if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) {
+    } else if (const auto* leased = get_if<QuotaLeased>(&event.body)) {
         look_at_quota(leased->of_key, seq);
-    } else if (const auto* recounted = std::get_if<QuotaRecounted>(&event.body)) {
+    } else if (const auto* recounted = get_if<QuotaRecounted>(&event.body)) {
         // A payment spends nothing, and an unused quota of 0 only makes the key prepaid.
         if (recounted->new_windows && recounted->spent > 0) look_at_quota(recounted->of_key, seq);
     } else if (const KeyId* id = key_of(event.body)) {
@@ -136,7 +136,7 @@ void NoticeFinder::look_at(const Event& event, Timestamp now) {
         if (entry) look_at_expiry(*entry, now);
         // A lower limit may be reached without any further use. A first quota of 0 only makes the
         // key prepaid.
-        const auto* changed = std::get_if<KeyChanged>(&event.body);
+        const auto* changed = get_if<KeyChanged>(&event.body);
         if (changed && changed->changes_quota() && changed->quota_before()) look_at_quota(*id, 0);
         // So may a lower cap on its overage.
         if (changed && changed->has(Setting::overage_caps) && entry &&
@@ -148,7 +148,7 @@ void NoticeFinder::look_at(const Event& event, Timestamp now) {
 
 // Another quota for a plan may be reached by any of its keys. False until all have been looked at.
 bool NoticeFinder::look_at_plan(const Event& event, Timestamp now) {
-    const auto* set = std::get_if<PlanSet>(&event.body);
+    const auto* set = get_if<PlanSet>(&event.body);
     if (!set || set->action != PlanAction::changed) return true;
     const bool changes_quota = set->before.quota && set->before.quota != set->after.quota;
     if (!changes_quota && set->before.named_limits == set->after.named_limits) return true;
@@ -225,8 +225,8 @@ NoticeFinder::Refill NoticeFinder::newest_refill(const KeyState& key, const std:
         const std::optional<PastEvent> past = *seq <= key.seq ? history_.event(*seq) : std::nullopt;
         if (!past) continue;
         refill.unread_from = std::max(refill.unread_from, *seq + 1);
-        const auto* credited = std::get_if<KeyCredited>(&past->event.body);
-        const auto* changed = std::get_if<KeyChanged>(&past->event.body);
+        const auto* credited = get_if<KeyCredited>(&past->event.body);
+        const auto* changed = get_if<KeyChanged>(&past->event.body);
         if (credited && credited->withdrawn != 0) continue;
         if (credited && credited->meter != (meter == cost_meter ? "" : meter)) continue;
         if (changed && !meter.empty()) continue;  // a named quota never starts unused

@@ -97,7 +97,7 @@ void PlanKeeper::find_change(const WorkspaceEntry& workspace, const Plan& plan, 
     const auto seqs = history_.plan_events(workspace.slug, plan.slug, plan.seq);
     for (auto seq = seqs.rbegin(); seq != seqs.rend() && *seq > seen; ++seq) {
         const std::optional<PastEvent> past = history_.event(*seq);
-        const auto* set = past ? std::get_if<PlanSet>(&past->event.body) : nullptr;
+        const auto* set = past ? get_if<PlanSet>(&past->event.body) : nullptr;
         if (!set || past->event.envelope.time < oldest) return;
         const RecountPlanUsers command{{}, *set, *seq, past->event.envelope.time};
         if (moves_windows(*set) && std::exchange(seeks_windows, false))

@@ -21,8 +21,8 @@ constexpr std::size_t without_limit = std::numeric_limits<std::size_t>::max();
 
 // Whether the key may have been unusable until this event.
 bool is_fresh_start(const Event& event) {
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
-    if (!changed) return std::holds_alternative<KeyResumed>(event.body);
+    const auto* changed = get_if<KeyChanged>(&event.body);
+    if (!changed) return holds_alternative<KeyResumed>(event.body);
     const StatedSettings& before = changed->before;
     const Timestamp time = event.envelope.time;
     return before.account || before.not_before || (before.expires_at && *before.expires_at <= time);
@@ -59,7 +59,7 @@ UnusedKeyFinder::Watch* UnusedKeyFinder::watch_of(const WorkspaceEntry& workspac
         const std::uint64_t seq = load_u64(row_key.substr(prefix.size()));
         if (seq <= watch.read_seq) return false;
         const std::optional<Event> event = read_event(seq);
-        const auto* changed = event ? std::get_if<WorkspaceChanged>(&event->body) : nullptr;
+        const auto* changed = event ? get_if<WorkspaceChanged>(&event->body) : nullptr;
         if (changed && changed->before.suspend_unused_after != changed->after.suspend_unused_after)
             watch.setting_seq = seq;
         return watch.setting_seq != seq;
@@ -94,7 +94,7 @@ bool UnusedKeyFinder::read_gaps(std::uint64_t newest) {
         const std::optional<std::uint64_t> seq = gaps.first_in({next_gap_seq_, newest + 1});
         next_gap_seq_ = seq.value_or(newest) + 1;
         const std::optional<Event> event = seq ? read_event(*seq) : std::nullopt;
-        if (const auto* gap = event ? std::get_if<UsageGap>(&event->body) : nullptr) take_gap(*gap);
+        if (const auto* gap = event ? get_if<UsageGap>(&event->body) : nullptr) take_gap(*gap);
     }
     return next_gap_seq_ > newest;
 }

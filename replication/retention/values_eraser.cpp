@@ -66,7 +66,7 @@ bool ValuesEraser::advance(Moment now) {
 bool ValuesEraser::next_erasure(Moment now) {
     const std::vector<std::uint64_t> next = erasures_from(log_, next_, 1);
     const std::optional<PastEvent> read = next.empty() ? std::nullopt : history_.event(next[0]);
-    const auto* erased = read ? std::get_if<ValuesErased>(&read->event.body) : nullptr;
+    const auto* erased = read ? get_if<ValuesErased>(&read->event.body) : nullptr;
     if (!erased) {
         status_ =
             LogFault{"the erasure from seq=" + std::to_string(next_) + " on can't be read back"};

@@ -76,7 +76,7 @@ std::optional<std::uint64_t> write_heads_seal(Sequencer& sequencer, const Sealed
 bool is_dated_for_all(const EventLog& log, const SealedHeads& sealed) {
     if (sealed.seq == sealed.at_seq + 1) return true;
     const auto next = decode(log.read(sealed.at_seq + 1).value_or(StoredEvent{}).leaf, {});
-    if (next && std::holds_alternative<LedgerStarted>(next->body)) return true;
+    if (next && holds_alternative<LedgerStarted>(next->body)) return true;
     if (!sealed.earlier_seal) return false;
     const auto earlier = log.read(*sealed.earlier_seal), own = log.read(sealed.seq);
     LeafLinks from, to;

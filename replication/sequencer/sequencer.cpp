@@ -48,44 +48,41 @@ constexpr std::chrono::minutes checks_start_plans_for{1};
 // Refused while a disk is nearly full, to leave the room to changes of keys. Other nodes send their
 // uses again, and clients repeat a check that must be committed before its response.
 bool waits_for_room(const Command& command, DiskLevel level) {
-    if (std::holds_alternative<RecordUses>(command) ||
-        std::holds_alternative<StartNextPlans>(command) ||
-        std::holds_alternative<RecountPlanUsers>(command) ||
-        std::holds_alternative<RecordEdgeUses>(command))
+    if (holds_alternative<RecordUses>(command) || holds_alternative<StartNextPlans>(command) ||
+        holds_alternative<RecountPlanUsers>(command) || holds_alternative<RecordEdgeUses>(command))
         return level >= DiskLevel::critical;
     // Saved books don't wait, because they let retention make room.
-    if (const auto* post = std::get_if<PostStatements>(&command))
+    if (const auto* post = get_if<PostStatements>(&command))
         return !post->posted.statements.empty() && level >= DiskLevel::critical;
-    if (std::holds_alternative<HandleUnusedKeys>(command)) return level >= DiskLevel::low;
-    return std::holds_alternative<UseKey>(command) && level >= DiskLevel::exhausted;
+    if (holds_alternative<HandleUnusedKeys>(command)) return level >= DiskLevel::low;
+    return holds_alternative<UseKey>(command) && level >= DiskLevel::exhausted;
 }
 
 // A seal from an earlier term of this leader may be older than one that another leader has written
 // since. Verifiers reject a ledger whose seals go backward.
 bool is_overtaken(const Command& command, const Tables& tables) {
-    if (const auto* feeds = std::get_if<SealFeeds>(&command)) {
+    if (const auto* feeds = get_if<SealFeeds>(&command)) {
         return std::ranges::any_of(feeds->sealed.heads, [&](const SealedFeed& stated) {
             const std::optional<GroupFeed> feed = tables.feed(stated.group);
             return !feed || stated.head.seq <= feed->sealed_head;
         });
     }
-    const auto* seal = std::get_if<SealStreamHeads>(&command);
+    const auto* seal = get_if<SealStreamHeads>(&command);
     return seal != nullptr && seal->heads.at_seq < tables.sealed_at();
 }
 
 // Commands with the same subject keep their order, or an old change could undo a newer one. Checks,
 // refunds and revocations never wait for a change. A key's refunds share the reading of the first.
 std::string ordered_subject(const LedgerView& view, const Command& command) {
-    if (const auto* refund = std::get_if<RefundKey>(&command))
-        return to_text(refund->key) + " refund";
-    if (const auto* set = std::get_if<SetCustomer>(&command))
+    if (const auto* refund = get_if<RefundKey>(&command)) return to_text(refund->key) + " refund";
+    if (const auto* set = get_if<SetCustomer>(&command))
         return set->workspace + " customer " + tidied(set->owner);
-    if (const auto* edit = std::get_if<ChangePlan>(&command))
+    if (const auto* edit = get_if<ChangePlan>(&command))
         return edit->workspace + " plan " + edit->slug;
     const KeyState* key = nullptr;
-    if (const auto* change = std::get_if<ChangeKey>(&command)) key = view.key(change->key);
-    if (const auto* credit = std::get_if<CreditKey>(&command)) key = view.key(credit->key);
-    if (const auto* closing = std::get_if<CloseAccount>(&command)) key = view.key(closing->key);
+    if (const auto* change = get_if<ChangeKey>(&command)) key = view.key(change->key);
+    if (const auto* credit = get_if<CreditKey>(&command)) key = view.key(credit->key);
+    if (const auto* closing = get_if<CloseAccount>(&command)) key = view.key(closing->key);
     if (!key) return {};
     if (!key->is_customer()) return to_text(key->id);
     return key->workspace + " customer " + tidied(key->settings.owner);
@@ -196,7 +193,7 @@ asio::awaitable<void> Sequencer::run_turn() {
 void Sequencer::put_imports_last(std::vector<Waiting>& turn) {
     const auto is_short = [](const Waiting& waiting) {
         const auto* import =
-            waiting.submission ? std::get_if<ImportKeys>(&waiting.submission->command) : nullptr;
+            waiting.submission ? get_if<ImportKeys>(&waiting.submission->command) : nullptr;
         return !import || import->keys.size() < long_import_keys;
     };
     const bool follows_import = std::exchange(has_imported_, false);
@@ -242,7 +239,7 @@ std::vector<Submitted> Sequencer::decide(std::vector<Waiting>& turn) {
 
 std::optional<Submitted> Sequencer::decide_one(Waiting& waiting, DiskLevel disk) {
     const bool is_refund =
-        waiting.submission && std::holds_alternative<RefundKey>(waiting.submission->command);
+        waiting.submission && holds_alternative<RefundKey>(waiting.submission->command);
     Readings readings(is_refund ? kept_readings_.get() : nullptr);
     if (waiting.readings) readings = std::move(*std::exchange(waiting.readings, nullptr));
     Readings* from = may_park() && waiting.rounds < reading_rounds_max ? &readings : nullptr;
@@ -308,10 +305,10 @@ std::optional<Submitted> Sequencer::park(Waiting& waiting, Readings readings) {
         lane = waiting.checks->uses.empty() ? ReadLane::refunds : ReadLane::next_plan;
     } else {
         const Command& command = waiting.submission->command;
-        const auto* start = std::get_if<StartNextPlans>(&command);
+        const auto* start = get_if<StartNextPlans>(&command);
         const Timestamp now = std::max(clock_.now(), tables_.ledger_time());
         due = start ? start->customers : due_customers(builder_.growing().view(), command, now);
-        if (std::holds_alternative<RefundKey>(command)) lane = ReadLane::refunds;
+        if (holds_alternative<RefundKey>(command)) lane = ReadLane::refunds;
     }
     std::ranges::sort(due);
     due.erase(std::unique(due.begin(), due.end()), due.end());
@@ -537,7 +534,7 @@ void Sequencer::refuse_all() {
 
 void Sequencer::start(std::function<void()> started, std::vector<Submission> unsaid) {
     for (Submission& said : unsaid) {
-        const auto* flush = std::get_if<RecordUses>(&said.command);
+        const auto* flush = get_if<RecordUses>(&said.command);
         if (flush && !shows(flush->flush))
             uses_.overdrafts().recover(tables_, flush->rows, clock_.now());
         say(std::move(said), [](const Submitted&) {});
@@ -705,14 +702,14 @@ bool Sequencer::shows(const FlushTag& flush) const {
 // If the node stops first, its next run must find these overdrafts spent. It sends the flush again,
 // and the leader drops it as a repeat.
 void Sequencer::keep_until_shown(std::unique_ptr<const Submission> confirmed) {
-    const auto* flush = std::get_if<RecordUses>(&confirmed->command);
+    const auto* flush = get_if<RecordUses>(&confirmed->command);
     if (flush && std::ranges::any_of(flush->rows, &UseRow::overdrawn))
         unshown_flushes_.push_back(std::move(confirmed));
 }
 
 void Sequencer::settle_overdrafts() {
     while (!unshown_flushes_.empty() &&
-           shows(std::get<RecordUses>(unshown_flushes_.front()->command).flush))
+           shows(get<RecordUses>(unshown_flushes_.front()->command).flush))
         unshown_flushes_.pop_front();
     if (!uses_.overdrafts().is_sealed() || !backlog_.empty()) return;
     if (!sealed_flush_) sealed_flush_ = flushes_;
@@ -738,8 +735,8 @@ void Sequencer::state_reads(std::vector<ActorReads> all) {
 
 void Sequencer::state_leases(std::vector<Command> words) {
     for (Command& word : words) {
-        const auto* asked = std::get_if<LeaseQuota>(&word);
-        const KeyId key = asked ? asked->key : std::get<ReturnQuota>(word).key;
+        const auto* asked = get_if<LeaseQuota>(&word);
+        const KeyId key = asked ? asked->key : get<ReturnQuota>(word).key;
         submit_own(std::move(word), [this, key](const Submitted&) { purses_.said(key); });
     }
 }
@@ -812,9 +809,9 @@ void Sequencer::end() {
 std::vector<Submission> Sequencer::take_unsaid() {
     std::vector<Submission> unsaid;
     for (const auto& confirmed : unshown_flushes_) {
-        if (shows(std::get<RecordUses>(confirmed->command).flush)) continue;
+        if (shows(get<RecordUses>(confirmed->command).flush)) continue;
         // The ledger has the addresses, and an erasure wouldn't reach this copy.
-        for (UseRow& row : std::get<RecordUses>(unsaid.emplace_back(*confirmed).command).rows)
+        for (UseRow& row : get<RecordUses>(unsaid.emplace_back(*confirmed).command).rows)
             row.address.value.clear();
     }
     const auto leave = [&unsaid](Waiting& waiting) {

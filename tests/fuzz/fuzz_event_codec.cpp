@@ -39,7 +39,7 @@ void check_leaf(std::string_view leaf) {
     if (!event) return;
     require(has_links && links.seq == event->envelope.seq);
     require(links.previous == event->envelope.previous);
-    if (std::holds_alternative<EventRemoved>(event->body)) return;  // it is never encoded
+    if (holds_alternative<EventRemoved>(event->body)) return;  // it is never encoded
     require(has_leaf_frame(leaf));
     require(is_canonical(leaf.substr(leaf_frame_bytes)));
     NoSalts salts;

@@ -69,11 +69,11 @@ void count_as_emails(Command& command) {
     const auto move_cost = [](auto* one) {
         if (one) one->meters = {{emails, std::exchange(one->cost, 0)}};
     };
-    move_cost(std::get_if<UseKey>(&command));
-    move_cost(std::get_if<ChargeKey>(&command));
-    move_cost(std::get_if<RefundKey>(&command));
-    if (auto* credit = std::get_if<CreditKey>(&command)) credit->meter = emails;
-    if (auto* report = std::get_if<RecordUses>(&command)) {
+    move_cost(get_if<UseKey>(&command));
+    move_cost(get_if<ChargeKey>(&command));
+    move_cost(get_if<RefundKey>(&command));
+    if (auto* credit = get_if<CreditKey>(&command)) credit->meter = emails;
+    if (auto* report = get_if<RecordUses>(&command)) {
         UseRow& row = report->rows.front();
         row.meters.edit().uses = {{emails, static_cast<std::int64_t>(std::exchange(row.cost, 0))}};
     }
@@ -263,7 +263,7 @@ private:
         // Answers last a day longer than in the server, so that more events test them.
         if (builder.events().empty())
             kept_.forget_stale(tables_->next_seq(), clock_.now() - std::chrono::days(1));
-        const bool is_refund = std::holds_alternative<RefundKey>(submission.command);
+        const bool is_refund = holds_alternative<RefundKey>(submission.command);
         Readings readings(is_refund ? &kept_ : nullptr);
         for (int round = 0;; ++round) {
             Result<Receipt> receipt = BatchBuilder::may_share(submission)
@@ -311,8 +311,7 @@ private:
         Command command = command_of(step);
         if (step.is_metered) count_as_emails(command);
         // The ledger dates these a millisecond ahead.
-        if (step.act == Act::move || std::holds_alternative<SetCustomer>(command))
-            clock_.advance(-1ms);
+        if (step.act == Act::move || holds_alternative<SetCustomer>(command)) clock_.advance(-1ms);
         const Result<Receipt> receipt = add(std::move(command));
         clock_.set(step.at);
         if (!receipt && receipt.error().refusal == Refusal::check_not_recorded) return {};
@@ -322,7 +321,7 @@ private:
         if (step.act != Act::refund && step.act != Act::take_back) return facts;
         const auto& events = process_->builder.events();
         const Event& first = events.at(receipt->first_seq - log_.next_seq()).event;
-        const UseRow& row = std::get<KeysUsed>(first.body).rows.front();
+        const UseRow& row = get<KeysUsed>(first.body).rows.front();
         std::int64_t refunded = row.refunded;
         for (const MeterUse& use : row.meters->uses) refunded -= use.units;
         note(facts, "refunded", refunded);

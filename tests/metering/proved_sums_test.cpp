@@ -37,7 +37,7 @@ struct BilledQuarter {
     template <class Fact>
     std::string flaw_after(const std::function<void(Fact&)>& change) const {
         const auto log = forged(ledger.log(), [&](Event& event) {
-            if (auto* fact = std::get_if<Fact>(&event.body)) change(*fact);
+            if (auto* fact = get_if<Fact>(&event.body)) change(*fact);
         });
         CHECK_FALSE(verify_log(*log, {}).wrong);  // so a restore accepts it
         return verify_log_and_sums(*log, {}).wrong.value_or(Flaw{}).what;

@@ -131,7 +131,7 @@ TEST_CASE("rows take no more of their event than the rules allow for") {
     };
     for (int round = 0; round < 300; ++round) {
         const Event event = random_event(engine, EventBody(UsageSummarized{}).index());
-        const auto& summary = std::get<UsageSummarized>(event.body);
+        const auto& summary = get<UsageSummarized>(event.body);
         if (summary.rows.empty()) continue;
         REQUIRE(bytes_of_last_row(summary) <= stated_bytes(summary.rows.back()));
     }

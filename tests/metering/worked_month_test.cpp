@@ -39,7 +39,7 @@ std::string rows_from(const EventLog& log, std::uint64_t seq) {
     std::string text;
     for (; seq < log.next_seq(); ++seq) {
         const Event event = decode(log.read(seq).value().leaf, {}).value();
-        const auto* used = std::get_if<KeysUsed>(&event.body);
+        const auto* used = get_if<KeysUsed>(&event.body);
         for (const UseRow& row : used ? used->rows : std::vector<UseRow>()) {
             if (!row.billed) continue;
             const PaidUnits paid = paid_units_of(row);

@@ -105,11 +105,11 @@ public:
                 if (changed_key && id != *changed_key) continue;
                 before[id] = grants(key, meanings, time);
             }
-            if (const auto* made = std::get_if<WorkspaceCreated>(&event.body)) {
+            if (const auto* made = get_if<WorkspaceCreated>(&event.body)) {
                 meanings[made->document.slug] = made->document.empty_scopes;
-            } else if (const auto* changed = std::get_if<WorkspaceChanged>(&event.body)) {
+            } else if (const auto* changed = get_if<WorkspaceChanged>(&event.body)) {
                 meanings[changed->after.slug] = changed->after.empty_scopes;
-            } else if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+            } else if (const auto* created = get_if<KeyCreated>(&event.body)) {
                 keys[created->key] = born(event.envelope, *created, {});
             } else if (const KeyId* id = key_of(event.body)) {
                 evolve(keys[*id], event, {});
@@ -137,11 +137,11 @@ public:
         std::set<Timestamp> moments{from, to};
         for (const PastEvent& past : events_) {
             moments.insert(past.event.envelope.time);
-            if (const auto* made = std::get_if<KeyCreated>(&past.event.body)) {
+            if (const auto* made = get_if<KeyCreated>(&past.event.body)) {
                 moments.insert(made->settings.not_before.value_or(from));
                 moments.insert(made->settings.expires_at.value_or(from));
             }
-            if (const auto* changed = std::get_if<KeyChanged>(&past.event.body)) {
+            if (const auto* changed = get_if<KeyChanged>(&past.event.body)) {
                 moments.insert(changed->after.not_before.value_or(from));
                 moments.insert(changed->after.expires_at.value_or(from));
             }

@@ -56,7 +56,7 @@ constexpr Timestamp never{Duration::max()};
 
 template <class Body>
 Body& body_of(Event& event) {
-    return std::get<Body>(event.body);
+    return get<Body>(event.body);
 }
 
 // Whatever a start let pass must not fall over when it is looked at.

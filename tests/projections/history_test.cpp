@@ -152,7 +152,7 @@ TEST_CASE("a key's events are those that speak of it, oldest first") {
         if (const KeyId* key = key_of(event.body)) {
             life[*key].push_back(seq);
             all[*key].push_back(seq);
-        } else if (const auto* counted = std::get_if<KeysUsed>(&event.body)) {
+        } else if (const auto* counted = get_if<KeysUsed>(&event.body)) {
             for (const UseRow& row : counted->rows) {
                 auto& seqs = all[row.key];
                 if (seqs.back() != seq) seqs.push_back(seq);

@@ -44,7 +44,7 @@ public:
         std::uint64_t checks = 0;
         for (const ReplacedEvent& deleted : ledger_.deleted) {
             const auto event = decode(deleted.event.leaf, deleted.event.personal);
-            const auto* used = std::get_if<KeysUsed>(&event->body);
+            const auto* used = get_if<KeysUsed>(&event->body);
             if (!used) continue;
             for (const UseRow& row : used->rows) checks += row.key == key ? row.count : 0;
         }

@@ -52,7 +52,7 @@ std::vector<std::uint64_t> seqs_of(const EventLog& log, std::uint64_t from = 0) 
     std::vector<std::uint64_t> seqs;
     for (std::uint64_t seq = from; seq < log.next_seq(); ++seq) {
         const StoredEvent stored = *log.read(seq);
-        if (std::holds_alternative<Fact>(decode(stored.leaf, stored.personal)->body))
+        if (holds_alternative<Fact>(decode(stored.leaf, stored.personal)->body))
             seqs.push_back(seq);
     }
     return seqs;
@@ -61,10 +61,10 @@ std::vector<std::uint64_t> seqs_of(const EventLog& log, std::uint64_t from = 0) 
 // As if the key had been checked more often before the event `from`.
 void add_to_total(Event& event, const KeyId& key, std::uint64_t from, std::uint64_t more) {
     if (event.envelope.seq < from) return;
-    if (auto* used = std::get_if<KeysUsed>(&event.body)) {
+    if (auto* used = get_if<KeysUsed>(&event.body)) {
         for (UseRow& row : used->rows) row.total += row.key == key ? more : 0;
     }
-    if (auto* summarized = std::get_if<UsageSummarized>(&event.body)) {
+    if (auto* summarized = get_if<UsageSummarized>(&event.body)) {
         for (StatedUse& row : summarized->rows) row.use.total += row.key == key ? more : 0;
     }
 }
@@ -97,8 +97,7 @@ TEST_CASE("a ledger verifies whenever its checks were summarized and removed") {
 TEST_CASE("an outdated seal is compared with its own state, also after checks were removed") {
     Pruned ledger(test_seed());
     const EventLog& log = ledger.history.log;
-    const auto early =
-        std::get<StreamHeadsSealed>(decode(log.read(ledger.seal_seq)->leaf, {})->body);
+    const auto early = get<StreamHeadsSealed>(decode(log.read(ledger.seal_seq)->leaf, {})->body);
     ledger.steps(20);
     ledger.seal();
     ledger.seal();
@@ -266,7 +265,7 @@ TEST_CASE("a summary can't change a total that a seal before it covers") {
     const auto with_lie = [&](std::uint64_t from) {
         return forged(history.log, [&, from](Event& event) {
             add_to_total(event, key, summary, 5);
-            auto* sealed = std::get_if<StreamHeadsSealed>(&event.body);
+            auto* sealed = get_if<StreamHeadsSealed>(&event.body);
             if (sealed && event.envelope.seq >= from) *sealed = seal_of(lie, sealed->at_seq);
         });
     };

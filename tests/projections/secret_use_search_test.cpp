@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 using LastUses = std::map<std::pair<KeyId, std::uint32_t>, Timestamp>;
 
 void add_uses(LastUses& uses, const Event& event) {
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     if (!used) return;
     for (const UseRow& row : used->rows) {
         if (row.outcome != Outcome::valid) continue;

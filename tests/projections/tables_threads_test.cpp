@@ -39,7 +39,7 @@ struct Expected {
         while (const auto item = cursor->next()) {
             events.push_back({*decode(item->leaf, item->personal), leaf_hash(item->leaf)});
             const Applied& applied = events.back();
-            if (const auto* made = std::get_if<WorkspaceCreated>(&applied.event.body)) {
+            if (const auto* made = get_if<WorkspaceCreated>(&applied.event.body)) {
                 workspaces[made->document.slug] = item->seq;
             }
             const KeyId* id = key_of(applied.event.body);
@@ -49,9 +49,9 @@ struct Expected {
             Key& key = keys[place.first->second];
             key.heads.push_back(applied.leaf);
             key.seqs.push_back(item->seq);
-            if (const auto* created = std::get_if<KeyCreated>(&applied.event.body)) {
+            if (const auto* created = get_if<KeyCreated>(&applied.event.body)) {
                 key.digests.emplace_back(created->digest, item->seq);
-            } else if (const auto* rotated = std::get_if<KeyRotated>(&applied.event.body)) {
+            } else if (const auto* rotated = get_if<KeyRotated>(&applied.event.body)) {
                 key.digests.emplace_back(rotated->digest, item->seq);
             }
         }

@@ -53,7 +53,7 @@ Totals totals_by_events(const EventLog& log) {
     while (const auto item = cursor->next()) {
         const std::optional<Event> event = decode(item->leaf, item->personal);
         REQUIRE(event);
-        const auto* used = std::get_if<KeysUsed>(&event->body);
+        const auto* used = get_if<KeysUsed>(&event->body);
         if (!used) continue;
         for (const UseRow& row : used->rows) totals[row.key] += row.count;
     }

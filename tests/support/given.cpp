@@ -15,7 +15,7 @@ void ModelView::apply(const Event& event, const Digest& leaf) {
     REQUIRE(envelope.seq == seq);
     apply_event(state, *this, event, leaf, envelopes.empty() ? Timestamp{} : envelopes.back().time);
     envelopes.push_back(envelope);
-    if (const auto* fact = std::get_if<KeyChanged>(&event.body)) changes.push_back({seq, *fact});
+    if (const auto* fact = get_if<KeyChanged>(&event.body)) changes.push_back({seq, *fact});
     const KeyId* id = key_of(event.body);
     if (const WorkspaceState* of = id ? workspace(envelope.workspace) : nullptr)
         resolve_plan(keys.at(*id), of->plans);
@@ -23,7 +23,7 @@ void ModelView::apply(const Event& event, const Digest& leaf) {
 }
 
 void ModelView::apply_workspace(const Event& event, const std::string& slug) {
-    REQUIRE((std::holds_alternative<WorkspaceCreated>(event.body) || workspaces.contains(slug)));
+    REQUIRE((holds_alternative<WorkspaceCreated>(event.body) || workspaces.contains(slug)));
     evolve(workspaces[slug], event);
 }
 
@@ -213,13 +213,13 @@ void Then::then_events(const std::vector<EventBody>& expected) const {
         Stream stream;
         if (const KeyId* key = key_of(event.body)) {
             stream = {.kind = StreamKind::key, .key = *key};
-        } else if (std::holds_alternative<KeysUsed>(event.body) || key_of_lease(event.body) ||
-                   std::holds_alternative<UsageReported>(event.body)) {
+        } else if (holds_alternative<KeysUsed>(event.body) || key_of_lease(event.body) ||
+                   holds_alternative<UsageReported>(event.body)) {
             stream.kind = StreamKind::uses;
-        } else if (std::holds_alternative<HistoryRead>(event.body) ||
-                   std::holds_alternative<RequestAnswered>(event.body) ||
-                   std::holds_alternative<NoticeRaised>(event.body) ||
-                   std::holds_alternative<DeliveriesStated>(event.body)) {
+        } else if (holds_alternative<HistoryRead>(event.body) ||
+                   holds_alternative<RequestAnswered>(event.body) ||
+                   holds_alternative<NoticeRaised>(event.body) ||
+                   holds_alternative<DeliveriesStated>(event.body)) {
             stream.kind = StreamKind::audit;
         }
         CHECK((event.stream == stream));

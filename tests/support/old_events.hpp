@@ -23,7 +23,7 @@ inline void append_drafts(GrowingBatch& batch, std::vector<Draft> drafts, Timest
     SeededRandom random(batch.view().next_seq());
     auto command_events = static_cast<std::uint32_t>(drafts.size());
     for (Draft& draft : drafts) {
-        const bool is_new_key = std::holds_alternative<KeyCreated>(draft.body);
+        const bool is_new_key = holds_alternative<KeyCreated>(draft.body);
         const StreamHead head = is_new_key ? StreamHead{} : batch.view().head(draft.stream);
         Event event{.envelope = {}, .body = std::move(draft.body)};
         Envelope& envelope = event.envelope;
@@ -69,10 +69,10 @@ inline void append_in_format_5(GrowingBatch& batch, const auto& command, Timesta
     Result<Decision> decision = decision_on(circumstances, command);
     REQUIRE(decision);
     for (Draft& event : decision->events) {
-        if (auto* used = std::get_if<KeysUsed>(&event.body))
+        if (auto* used = get_if<KeysUsed>(&event.body))
             for (UseRow& row : used->rows) strip_to_format_5(row);
         // The first period of a next plan never joins the one after it.
-        if (auto* changed = std::get_if<KeyChanged>(&event.body); changed && changed->effective_at)
+        if (auto* changed = get_if<KeyChanged>(&event.body); changed && changed->effective_at)
             changed->window = current_window(circumstances, changed->quota_after().value(), 0);
         REQUIRE(format_of(event.body) < split_format);
     }

@@ -164,8 +164,8 @@ Submission CommandDraw::submission() {
     Submission drawn = asked(command());
     if (seldom()) drawn.if_match = 1 + up_to(2);
     if (seldom()) drawn.force = true;
-    const bool is_servers_own = std::holds_alternative<UseKey>(drawn.command) ||
-                                std::holds_alternative<RecordUses>(drawn.command);
+    const bool is_servers_own =
+        holds_alternative<UseKey>(drawn.command) || holds_alternative<RecordUses>(drawn.command);
     if (coin() || is_servers_own) return drawn;
     drawn.authority = seldom() ? bound_authority(1, coin() ? "acme" : "other")
                                : authority(1, {"keys:write", "leads:*", "workspaces:write"});

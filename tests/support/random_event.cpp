@@ -541,7 +541,7 @@ template <std::size_t Kind = 0>
 EventBody empty_body(std::size_t kind) {
     if constexpr (Kind + 1 < stored_kinds)
         if (kind != Kind) return empty_body<Kind + 1>(kind);
-    return EventBody(std::in_place_index<Kind>);
+    return AnyFact::At<Kind>();
 }
 
 }  // namespace
@@ -551,7 +551,7 @@ Event random_event(std::mt19937_64& engine, std::size_t kind) {
     Event event;
     drawing.fill(event.envelope);
     event.body = empty_body(kind);
-    std::visit([&](auto& fact) { drawing.fill(fact); }, event.body);
+    visit([&](auto& fact) { drawing.fill(fact); }, event.body);
     if (const KeyId* key = key_of(event.body))
         event.envelope.stream = {.kind = StreamKind::key, .key = *key};
     else

@@ -16,11 +16,9 @@ constexpr std::uint64_t node = 7;
 
 // What the sequencer asks of itself.
 bool is_own(const Command& command) {
-    return std::holds_alternative<RecordStart>(command) ||
-           std::holds_alternative<RecordStop>(command) ||
-           std::holds_alternative<RecordUses>(command) ||
-           std::holds_alternative<LeaseQuota>(command) ||
-           std::holds_alternative<ReturnQuota>(command);
+    return holds_alternative<RecordStart>(command) || holds_alternative<RecordStop>(command) ||
+           holds_alternative<RecordUses>(command) || holds_alternative<LeaseQuota>(command) ||
+           holds_alternative<ReturnQuota>(command);
 }
 
 // None, one, several, and the wildcards.
@@ -81,7 +79,7 @@ void RandomHistory::add(const Submission& submission) {
     const bool shares = BatchBuilder::may_share(submission);
     if (!(shares ? builder_.add_use(submission) : builder_.add(submission))) ++refused;
     for (std::size_t i = events; i < builder_.events().size(); ++i) {
-        const auto* created = std::get_if<KeyCreated>(&builder_.events()[i].event.body);
+        const auto* created = get_if<KeyCreated>(&builder_.events()[i].event.body);
         if (created) keys.push_back(created->key);
     }
 }

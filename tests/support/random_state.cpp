@@ -21,7 +21,7 @@ Event random_event_of(std::mt19937_64& engine) {
 
 KeyState random_key_state(std::mt19937_64& engine) {
     const Event created = random_event_of<KeyCreated>(engine);
-    KeyState key = born(created.envelope, std::get<KeyCreated>(created.body), {});
+    KeyState key = born(created.envelope, get<KeyCreated>(created.body), {});
     const int events = draw(engine, 0, 4);
     for (int i = 0; i < events; ++i) {
         const Event rotated = random_event_of<KeyRotated>(engine);
@@ -36,7 +36,7 @@ KeyState random_key_state(std::mt19937_64& engine) {
 
 KeyUse random_key_use(std::mt19937_64& engine) {
     const Event used = random_event_of<UsageGap>(engine);
-    const auto& gap = std::get<UsageGap>(used.body);
+    const auto& gap = get<UsageGap>(used.body);
     KeyUse use{.total = gap.node,
                .last_used_at = {},
                .last_seq = gap.boot,

@@ -65,7 +65,7 @@ TEST_CASE("records of readings are distinguished from all other events") {
                                                 "FeedSealed", "RequestAnswered",
                                                 "StreamHeadsSealed"});
     Event event = golden_events()[9];
-    auto& used = std::get<KeysUsed>(event.body);
+    auto& used = get<KeysUsed>(event.body);
     REQUIRE(used.rows.size() > 1);
     CHECK_FALSE(records_reading(stored_leaf(event)));
     for (UseRow& row : used.rows) row.scope = "events:read";

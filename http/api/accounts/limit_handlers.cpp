@@ -197,7 +197,7 @@ std::optional<Timestamp> billed_before_change(const AdminDoor& door, const KeySt
     const LogBefore past(door.history().log(), door.tables(), door.tables().applied() + 1);
     std::optional<Timestamp> billed_at;
     past.each_event(refund.key, {past.seq_from(check - skew), past.end}, [&](const Event& event) {
-        const auto* used = std::get_if<KeysUsed>(&event.body);
+        const auto* used = get_if<KeysUsed>(&event.body);
         if (!used) return true;
         const Duration slack = used->flush.number == 0 ? skew : Duration{};
         for (const UseRow& row : used->rows) {
@@ -301,7 +301,7 @@ std::string charge_result(const AdminDoor& door, const Billing& asked, const Rec
     constexpr bool is_refund = std::is_same_v<Billing, RefundKey>;
     const KeyId& id = asked.key;
     const std::optional<PastEvent> read = door.history().event(seq);
-    const auto* charge = read ? std::get_if<KeysUsed>(&read->event.body) : nullptr;
+    const auto* charge = read ? get_if<KeysUsed>(&read->event.body) : nullptr;
     const std::optional<PastKey> key = door.past().key_at(id, seq);
     if (!charge || !charge->is_charge() || !key) return {};
     std::string body;
@@ -356,7 +356,7 @@ bool is_within_its_group(const Tables& tables, const CheckReceipt& receipt) {
 Handled answer_refunded_check(const AdminDoor& door, Exchange& exchange, const Receipt& receipt,
                               const MeterAmounts& meters) {
     const std::optional<PastEvent> read = door.history().event(receipt.first_seq);
-    const auto* refund = read ? std::get_if<KeysUsed>(&read->event.body) : nullptr;
+    const auto* refund = read ? get_if<KeysUsed>(&read->event.body) : nullptr;
     if (!refund || !refund->is_charge()) return ApiError::internal;
     const UseRow& row = refund->rows.front();
     std::string body;
@@ -384,7 +384,7 @@ ChangeOrProblem refund_key(AdminDoor& door, PendingRefunds& pending, Exchange& e
     AdminChange change = TRY(bill_key<RefundKey>(door, exchange, key));
     if (is_free_key(door.tables(), key)) return change;  // no units are on their way
     const auto ticket =
-        std::make_shared<PendingRefunds::Ticket>(pending, std::get<RefundKey>(change.command));
+        std::make_shared<PendingRefunds::Ticket>(pending, get<RefundKey>(change.command));
     change.prepare = [&door, ticket] { return wait_for_late_checks(door, *ticket); };
     return change;
 }

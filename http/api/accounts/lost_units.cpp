@@ -17,8 +17,8 @@ Handled answer_reclaimed(const AdminDoor& door, Exchange& exchange, KeyId key,
     for (std::uint64_t i = 0; i < receipt.events; ++i) {
         const std::optional<PastEvent> read = door.history().event(receipt.first_seq + i);
         if (!read) return ApiError::internal;
-        if (const auto* back = std::get_if<QuotaReturned>(&read->event.body)) units += back->units;
-        if (const auto* again = std::get_if<QuotaLeased>(&read->event.body)) units -= again->units;
+        if (const auto* back = get_if<QuotaReturned>(&read->event.body)) units += back->units;
+        if (const auto* again = get_if<QuotaLeased>(&read->event.body)) units -= again->units;
     }
     std::string body;
     JsonWriter writer(body);

@@ -213,7 +213,7 @@ bool append_key_event(JsonWriter& writer, const AdminDoor& door, const KeyId& ke
     std::optional<PastEvent> past = door.history().event(seq);
     if (!past) return false;
     name_actor(past->event.envelope.actor, door.tables());
-    if (std::holds_alternative<EventRemoved>(past->event.body)) return true;
+    if (holds_alternative<EventRemoved>(past->event.body)) return true;
     std::string event;
     append_event(event, past->event, past->leaf, [&](const UseRow& row) { return row.key == key; });
     writer.raw(event);

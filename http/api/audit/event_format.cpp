@@ -25,10 +25,10 @@ bool EventFormat::identify_ledger(const History& history) {
 bool EventFormat::append(std::string& out, PastEvent past, const RowFilter& shows_row) const {
     EventBody& body = past.event.body;
     // Leases and the reports of edges only account for checks, and can be as frequent.
-    const bool is_accounting = key_of_lease(body) || std::holds_alternative<UsageReported>(body);
+    const bool is_accounting = key_of_lease(body) || holds_alternative<UsageReported>(body);
     if (is_accounting && checks != ShownChecks::all) return false;
     // Hidden rows leave the event itself, so that no format can count them in its sums.
-    if (auto* used = std::get_if<KeysUsed>(&body)) {
+    if (auto* used = get_if<KeysUsed>(&body)) {
         if (checks == ShownChecks::none) return false;
         const auto hidden = std::erase_if(used->rows, [&](const UseRow& row) {
             return (checks == ShownChecks::denied && row.outcome == Outcome::valid) ||

@@ -16,7 +16,7 @@ const std::string_view uses_type = type_name(KeysUsed{});
 
 // Every type that an event can have, in the order of EventBody.
 constexpr auto stored_event_kinds = []<std::size_t... index>(std::index_sequence<index...>) {
-    return std::array{&std::variant_alternative_t<index, AnyFact>::event_kind...};
+    return std::array{&AnyFact::At<index>::event_kind...};
 }
 (std::make_index_sequence<stored_kinds>());
 
@@ -39,7 +39,7 @@ bool narrow_to_range(Event& event, const AddressRange& range) {
         return address && contains(range, *address);
     };
     if (is_inside(event.envelope.actor.address)) return true;
-    auto* used = std::get_if<KeysUsed>(&event.body);
+    auto* used = get_if<KeysUsed>(&event.body);
     if (!used) return false;
     std::erase_if(used->rows, [&](const UseRow& row) { return !is_inside(row.address); });
     return !used->rows.empty();
@@ -180,14 +180,14 @@ bool EventSearch::is_asked_actor(const Actor& actor) const {
 }
 
 bool EventSearch::matches(const Event& event) const {
-    if (std::holds_alternative<EventRemoved>(event.body)) return false;
+    if (holds_alternative<EventRemoved>(event.body)) return false;
     const Envelope& envelope = event.envelope;
     if (!asks_for_type(filter_, type_name(event.body))) return false;
     if (filter_.since && envelope.time < *filter_.since) return false;
     if (filter_.actor && !is_asked_actor(envelope.actor)) return false;
-    const auto* request = std::get_if<RequestAnswered>(&event.body);
+    const auto* request = get_if<RequestAnswered>(&event.body);
     if (filter_.only_refused && request && !request->is_refused()) return false;
-    if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
+    if (const auto* used = get_if<KeysUsed>(&event.body)) {
         // One without rows marks a repeated check, and belongs to no key or workspace.
         if (used->rows.empty())
             return !filter_.key && !filter_.workspace && !filter_.bound_workspace;

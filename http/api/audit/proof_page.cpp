@@ -37,7 +37,7 @@ void write_tips(JsonWriter& writer, const StreamHeads& heads, const KeyId& key) 
 // A node's start usually overtakes its first seal, and says nothing about any workspace.
 bool is_node_start(std::string_view leaf) {
     const std::optional<Event> event = decode(leaf, {});
-    return event && std::holds_alternative<LedgerStarted>(event->body);
+    return event && holds_alternative<LedgerStarted>(event->body);
 }
 
 }  // namespace

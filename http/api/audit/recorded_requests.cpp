@@ -19,13 +19,13 @@ bool asks_for_audit_trail(const EventFilter& filter) {
 bool is_before_first_request(const History& history, std::uint64_t seq) {
     if (seq <= 1) return true;
     const auto first = history.event(0), before = history.event(seq - 1), move = history.event(seq);
-    if (!first || !before || !move || !std::holds_alternative<FormatRaised>(move->event.body))
+    if (!first || !before || !move || !holds_alternative<FormatRaised>(move->event.body))
         return false;
-    const auto* init = std::get_if<LedgerStarted>(&first->event.body);
-    if (const auto* stop = std::get_if<LedgerStopped>(&before->event.body))
+    const auto* init = get_if<LedgerStarted>(&first->event.body);
+    if (const auto* stop = get_if<LedgerStopped>(&before->event.body))
         return init != nullptr && stop->node == init->node && stop->boot == init->boot;
     const Envelope& envelope = move->event.envelope;
-    return std::holds_alternative<LedgerStarted>(before->event.body) &&
+    return holds_alternative<LedgerStarted>(before->event.body) &&
            envelope.actor.kind == ActorKind::system && envelope.request_id.empty();
 }
 

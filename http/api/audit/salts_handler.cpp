@@ -122,7 +122,7 @@ private:
         const std::optional<Event> event = read(names_.back());
         names_.pop_back();
         if (!event) return;
-        const auto* const changed = std::get_if<KeyChanged>(&event->body);
+        const auto* const changed = get_if<KeyChanged>(&event->body);
         if (!names_.empty() && (!changed || (changed->changed & bit_of(Setting::name)) == 0))
             return;
         write_values(*event, "name");

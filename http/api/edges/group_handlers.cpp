@@ -89,7 +89,7 @@ ChangeOrProblem create_edge_group(AdminDoor& door, Exchange& exchange) {
     const auto answer = [&door, &exchange, secret](const Receipt& receipt) -> Handled {
         // A repeated request gets the group that the first one created.
         const std::optional<PastEvent> made = door.history().event(receipt.first_seq);
-        const auto* const set = made ? std::get_if<EdgeGroupSet>(&made->event.body) : nullptr;
+        const auto* const set = made ? get_if<EdgeGroupSet>(&made->event.body) : nullptr;
         if (!set) return ApiError::internal;
         return answer_group(door.tables(), exchange, receipt.replayed ? 200 : 201, set->group,
                             IssuedGroupToken{secret->token, receipt});

@@ -29,7 +29,7 @@ std::vector<ImportedKey> keys_created(const History& history, const Receipt& rec
     std::vector<ImportedKey> keys;
     for (std::uint64_t i = 0; i < receipt.events; ++i) {
         const std::optional<PastEvent> event = history.event(receipt.first_seq + i);
-        const auto* created = event ? std::get_if<KeyCreated>(&event->event.body) : nullptr;
+        const auto* created = event ? get_if<KeyCreated>(&event->event.body) : nullptr;
         if (!created || created->origin == Origin::account) continue;
         keys.push_back(
             {created->key, created->digest, created->scopes.empty(), created->settings.resource});

@@ -34,7 +34,7 @@ public:
              ++count, ++left_.from) {
             const std::optional<PastEvent> past = history_.event(left_.from);
             if (!past) return false;
-            const auto* gap = std::get_if<UsageGap>(&past->event.body);
+            const auto* gap = get_if<UsageGap>(&past->event.body);
             if (gap && gap->from < until_ && gap->until >= since_)
                 gaps_.emplace_back(left_.from, *gap);
         }

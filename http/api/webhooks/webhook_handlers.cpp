@@ -268,7 +268,7 @@ asio::awaitable<Handled> WebhookHandlers::answer_with_secret(Exchange& exchange,
                                                              std::uint64_t seq) {
     // The event has the id, of a repeated request too.
     const std::optional<PastEvent> made = door_.history().event(seq);
-    const auto* const stated = made ? std::get_if<WebhookSet>(&made->event.body) : nullptr;
+    const auto* const stated = made ? get_if<WebhookSet>(&made->event.body) : nullptr;
     if (!stated) co_return ApiError::internal;
     co_return co_await answer_webhook(exchange, status, stated->webhook, stated);
 }

@@ -267,7 +267,7 @@ TEST_CASE("a change that names another revision than the key's is refused, a rep
         UseKey use;
         use.digest = digest_of(1);
         REQUIRE(ledger.when(use).result()->events.size() == 1);
-        if (!std::holds_alternative<SuspendKey>(command)) {
+        if (!holds_alternative<SuspendKey>(command)) {
             ledger.and_given(noon, of_key(1, KeySuspended{key_id(1)}));
         } else {
             ledger.and_given(noon, of_key(1, KeyScoped{key_id(1), {"leads:read"}, {"a:b"}}));

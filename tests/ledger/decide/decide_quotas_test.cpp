@@ -255,7 +255,7 @@ TEST_CASE("however leases are asked for, given back and told of again, no quota 
             case 0: {
                 const auto then = ledger.when(lease(up_to(200), ++holder.number, of));
                 for (const Draft& event : then.result()->events)
-                    holder.units += std::get<QuotaLeased>(event.body).units;
+                    holder.units += get<QuotaLeased>(event.body).units;
                 break;
             }
             case 1: {  // said once or twice

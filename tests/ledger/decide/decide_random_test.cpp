@@ -53,7 +53,7 @@ public:
         const auto decision = ledger_.submit(submission, now_);
         INFO("command " << submission.command.index() << " at seq " << before.next_seq());
         if (!decision || decision->events.empty()) CHECK((ledger_.view.taken == before.taken));
-        if (const auto* use = std::get_if<UseKey>(&submission.command)) {
+        if (const auto* use = get_if<UseKey>(&submission.command)) {
             REQUIRE(decision);
             check_use(*use, decision->use, before);
         }
@@ -94,7 +94,7 @@ private:
     // Revisions are contiguous, and each event names the one before it.
     void check_chain(const Event& event) {
         const Envelope& envelope = event.envelope;
-        if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
+        if (const auto* used = get_if<KeysUsed>(&event.body)) {
             std::set<KeyId> seen;
             for (const UseRow& row : used->rows) {
                 const KeyUse& use = again_.use(row.key);
@@ -107,11 +107,11 @@ private:
         const KeyState* key = again_.key(*id);
         CHECK(envelope.stream_revision == (key ? key->revision + 1 : 1));
         CHECK((envelope.previous == (key ? key->head : Digest{})));
-        CHECK((key == nullptr) == std::holds_alternative<KeyCreated>(event.body));
+        CHECK((key == nullptr) == holds_alternative<KeyCreated>(event.body));
     }
 
     void note_quota(const Event& event) {
-        const auto* changed = std::get_if<KeyChanged>(&event.body);
+        const auto* changed = get_if<KeyChanged>(&event.body);
         if (!changed || !changed->has(Setting::quota)) return;
         const auto& before = changed->before.quota;
         const auto& after = changed->after.quota;
@@ -146,7 +146,7 @@ private:
     void check_authority(const Submission& submission, const std::vector<Draft>& events,
                          const ModelView& before) {
         const auto& caller = submission.authority;
-        const auto* leak = std::get_if<RevokeDigests>(&submission.command);
+        const auto* leak = get_if<RevokeDigests>(&submission.command);
         const bool by_token = leak && leak->shown == Shown::tokens;
         if (!caller) return;
         const auto within = [&](const std::vector<std::string>& scopes) {
@@ -157,11 +157,11 @@ private:
             if (caller->bound_workspace) CHECK(draft.workspace == *caller->bound_workspace);
             const KeyId* id = key_of(draft.body);
             if (draft.workspace != system_slug || !id) continue;
-            if (const auto* created = std::get_if<KeyCreated>(&draft.body)) {
+            if (const auto* created = get_if<KeyCreated>(&draft.body)) {
                 CHECK(within(created->scopes));
                 continue;
             }
-            if (const auto* scoped = std::get_if<KeyScoped>(&draft.body)) {
+            if (const auto* scoped = get_if<KeyScoped>(&draft.body)) {
                 CHECK(within(scoped->after));
             }
             if (!by_token) CHECK(within(before.key(*id)->scopes));

@@ -119,7 +119,7 @@ TEST_CASE("a use of a key without a quota records its cost") {
     Given ledger = given(made(document("acme")), made(new_key(1)));
     const Then then = ledger.when(use_of(1, 50));
     REQUIRE(then.result());
-    CHECK(std::get<KeysUsed>(then.result()->events.at(0).body).rows.at(0).cost == 50);
+    CHECK(get<KeysUsed>(then.result()->events.at(0).body).rows.at(0).cost == 50);
 }
 
 TEST_CASE("a quota is spent to its last unit and not beyond, while the clock stands still") {

@@ -109,7 +109,7 @@ private:
         REQUIRE(decision);
         if (maximum_ && key.expiry == key.token_created + *maximum_ && key.token_created != now_) {
             // The old token must not live longer because of the new one.
-            const auto& rotated = std::get<KeyRotated>(decision->events.front().body);
+            const auto& rotated = get<KeyRotated>(decision->events.front().body);
             REQUIRE(
                 (rotated.older_valid_until == std::max(now_, std::min(*key.expiry, now_ + grace))));
             key.expiry = now_ + *maximum_;

@@ -32,7 +32,7 @@ public:
     LimitStory(std::uint64_t seed, LimitKinds kinds, LimitCoverage& seen)
         : engine_(seed), kinds_(kinds), seen_(seen) {
         Draft second = started_newest();
-        std::get<LedgerStarted>(second.body).node = 2;
+        get<LedgerStarted>(second.body).node = 2;
         ledger_.append({started_newest(), second, made(document("acme"))}, {}, now_);
         for (std::uint32_t number = 0; number < meters_.size(); ++number) create(number);
     }
@@ -174,7 +174,7 @@ private:
         REQUIRE(decision);
         own.take(cost);
         shared.take(cost);
-        const std::vector<UseRow>& rows = std::get<KeysUsed>(decision->events.at(0).body).rows;
+        const std::vector<UseRow>& rows = get<KeysUsed>(decision->events.at(0).body).rows;
         REQUIRE(rows.size() == (shared.quota ? 2U : 1U));
         if (own.quota) REQUIRE(rows.front().balance.remaining == own.remaining());
         if (shared.quota) REQUIRE(rows.back().balance.remaining == shared.remaining());
@@ -207,7 +207,7 @@ private:
         REQUIRE(decision);
         REQUIRE(decision->events.size() == (granted > 0 ? 1U : 0U));
         if (granted == 0) return;
-        const auto& leased = std::get<QuotaLeased>(decision->events.front().body);
+        const auto& leased = get<QuotaLeased>(decision->events.front().body);
         REQUIRE(leased.units == static_cast<std::uint64_t>(granted));
         REQUIRE((leased.until <= meter.end.value_or(leased.until)));
         seen_.lease = true;

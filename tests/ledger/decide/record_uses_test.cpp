@@ -52,7 +52,7 @@ std::vector<Draft> drafts_without_customers(Given& ledger, RecordUses flush) {
 }
 
 const KeysUsed& used(const Event& event) {
-    return std::get<KeysUsed>(event.body);
+    return get<KeysUsed>(event.body);
 }
 
 // Each row's total is the one before it plus its count, and its predecessor the last event before
@@ -61,7 +61,7 @@ void check_chains(const ModelLedger& ledger) {
     std::map<KeyId, std::uint64_t> totals, last_seqs, own_seqs;
     for (const Event& event : ledger.events) {
         if (const KeyId* key = key_of(event.body)) last_seqs[*key] = event.envelope.seq;
-        const auto* fact = std::get_if<KeysUsed>(&event.body);
+        const auto* fact = get_if<KeysUsed>(&event.body);
         if (!fact) continue;
         own_seqs.clear();
         for (const UseRow& row : fact->rows) {

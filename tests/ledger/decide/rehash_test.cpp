@@ -13,7 +13,7 @@ TEST_CASE("an old hash is replaced once, and only by a node that has seen the to
     const Digest proof = proof_of(recipe, "the output"), digest = digest_of_token("the token");
     const CreateKey other = key_with(2, {});
     Draft imported = made(key_with(1, {}));
-    auto& created = std::get<KeyCreated>(imported.body);
+    auto& created = get<KeyCreated>(imported.body);
     created.digest = stand_in_of(proof);
     created.old_hash = to_text(recipe);
     Given ledger({started_newest(), made(document("acme")), imported, made(other)});

@@ -33,13 +33,13 @@ Given ledger_with_admins() {
                  made(new_admin(1)), made(new_admin(2)), made(new_admin(3, {})), made(new_key(7)));
 }
 
-template <std::size_t... index>
-std::vector<Command> one_of_each(std::index_sequence<index...>) {
-    return {Command(std::in_place_index<index>)...};
+template <class... Kinds>
+std::vector<Command> one_of_each(TypeList<Kinds...>) {
+    return {Command(Kinds())...};
 }
 
 std::vector<Command> all_commands() {
-    return one_of_each(std::make_index_sequence<std::variant_size_v<AnyCommand>>());
+    return one_of_each(AnyCommand{});
 }
 
 }  // namespace
@@ -47,7 +47,7 @@ std::vector<Command> all_commands() {
 TEST_CASE("a key without scopes can ask for no command but signing in") {
     Given ledger = ledger_with_admins();
     for (const Command& command : all_commands()) {
-        if (std::holds_alternative<OpenSession>(command)) continue;
+        if (holds_alternative<OpenSession>(command)) continue;
         CAPTURE(command.index());
         ledger.when(asked_by(resolved(ledger, 3), command)).then(Refusal::beyond_authority);
     }
@@ -59,7 +59,7 @@ TEST_CASE("a link can ask for no command but one session") {
     REQUIRE(ledger.when(asked_by(resolved(ledger, 1), session_numbered(10, true))).result());
     const Authority link = resolved(ledger, 10);
     for (const Command& command : all_commands()) {
-        if (std::holds_alternative<OpenSession>(command)) continue;
+        if (holds_alternative<OpenSession>(command)) continue;
         CAPTURE(command.index());
         ledger.when(asked_by(link, command)).then(Refusal::beyond_authority);
     }

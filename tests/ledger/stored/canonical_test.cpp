@@ -202,7 +202,7 @@ TEST_CASE("the reader refuses structs that end in a null pointer") {
 TEST_CASE("the writer trims rows of uses to the longest one") {
     Event event = bare_event(KeysUsed{}, StreamKind::uses);
     require_round_trip(event);
-    auto& rows = std::get<KeysUsed>(event.body).rows;
+    auto& rows = get<KeysUsed>(event.body).rows;
     rows.resize(3);
     require_round_trip(event);
     rows[1].count = 1;
@@ -223,7 +223,7 @@ TEST_CASE("the writer tells empty structs from absent ones") {
     Event event = bare_event(KeyCreated{}, StreamKind::key);
     require_round_trip(event);
     event.envelope.idempotency.emplace();
-    auto& created = std::get<KeyCreated>(event.body);
+    auto& created = get<KeyCreated>(event.body);
     created.scopes = {"", "1234567", ""};
     created.settings.expires_at = Timestamp{};
     created.settings.not_before = Timestamp{};
@@ -237,7 +237,7 @@ TEST_CASE("the writer tells empty structs from absent ones") {
 
 TEST_CASE("a short leaf can't claim many empty list elements") {
     Event event = bare_event(KeysUsed{}, StreamKind::uses);
-    auto& rows = std::get<KeysUsed>(event.body).rows;
+    auto& rows = get<KeysUsed>(event.body).rows;
     rows.resize(47);
     CHECK(decode(encode_leaf(event), ""));
     rows.resize(48);  // three for each word of the message
@@ -249,7 +249,7 @@ TEST_CASE("assign_born leaves nothing of the key that was there before") {
     KeyState key;
     for (int round = 0; round < 300; ++round) {
         const Event event = random_event(engine, EventBody(KeyCreated{}).index());
-        const auto& created = std::get<KeyCreated>(event.body);
+        const auto& created = get<KeyCreated>(event.body);
         assign_born(key, event.envelope, created, event.envelope.previous);
         REQUIRE((key == born(event.envelope, created, event.envelope.previous)));
         key.rotated_at = key.suspended_at = key.revoked_at = event.envelope.time;

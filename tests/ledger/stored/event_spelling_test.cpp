@@ -96,8 +96,8 @@ TEST_CASE("numbers beyond what they count or name are refused") {
     }));
     Event created = key_event(
         KeyCreated{.key = key, .environment = {}, .settings = {}, .scopes = {}, .hint = {}});
-    std::get<KeyCreated>(created.body).settings.allowed_ranges.resize(1);
-    std::get<KeyCreated>(created.body).settings.rate_limit.emplace();
+    get<KeyCreated>(created.body).settings.allowed_ranges.resize(1);
+    get<KeyCreated>(created.body).settings.rate_limit.emplace();
     const auto settings = [](stored::Event::Builder event) {
         return event.getBody().getKeyCreated().getSettings();
     };

@@ -21,7 +21,7 @@ void check_same(const LeafLinks& links, const Event& event) {
     if (envelope.stream.kind == StreamKind::key) CHECK(links.stream.key == envelope.stream.key);
     CHECK(links.stream_revision == envelope.stream_revision);
     CHECK(links.previous == envelope.previous);
-    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto* used = get_if<KeysUsed>(&event.body);
     REQUIRE(links.uses.size() == (used ? used->rows.size() : 0));
     for (std::size_t i = 0; i < links.uses.size(); ++i) {
         CHECK(links.uses[i].key == used->rows[i].key);
@@ -29,9 +29,9 @@ void check_same(const LeafLinks& links, const Event& event) {
         CHECK(links.uses[i].total == used->rows[i].total);
         CHECK(links.uses[i].prev_seq == used->rows[i].prev_seq);
     }
-    const auto* erased = std::get_if<ValuesErased>(&event.body);
+    const auto* erased = get_if<ValuesErased>(&event.body);
     CHECK((links.erased == (erased ? erased->keys : std::vector<ErasedKey>())));
-    const auto* sealed = std::get_if<StreamHeadsSealed>(&event.body);
+    const auto* sealed = get_if<StreamHeadsSealed>(&event.body);
     REQUIRE(links.seal.has_value() == (sealed != nullptr));
     if (!sealed) return;
     CHECK(links.seal->root == sealed->root);

@@ -44,7 +44,7 @@ TEST_CASE("packed uses come back byte for byte, whatever they say") {
         ++packed_ones;
         REQUIRE(is_packed(*packed));
         REQUIRE(unpack_uses(*packed) == leaf);
-        const KeyId key = std::get<KeysUsed>(decode(leaf, {}).value().body).rows.back().key;
+        const KeyId key = get<KeysUsed>(decode(leaf, {}).value().body).rows.back().key;
         REQUIRE(uses_of_key(*packed, key, 0) == uses_of_key(leaf, key, 0).value());
     }
     // Some have no row, and those of a person or workload stay unpacked.
@@ -95,7 +95,7 @@ TEST_CASE("one key's uses are the same in a packed leaf as in the decoded event"
     constexpr std::size_t used_keys = 12;  // so that rows of one key are both adjacent and apart
     for (int round = 0; round < 10; ++round) {
         Event event = uses_of(engine, keys, 1'000'000);
-        for (UseRow& row : std::get<KeysUsed>(event.body).rows) {
+        for (UseRow& row : get<KeysUsed>(event.body).rows) {
             row.key = keys[engine() % used_keys];
             row.count = draw<std::uint32_t>(engine, 0, 3);
             row.total = engine() >> draw(engine, 0, 63);
@@ -115,7 +115,7 @@ TEST_CASE("window ends and balances are packed too, and a shared end is stored o
     std::mt19937_64 engine(1);
     Event event = uses_of(engine, draw_keys(engine, many_keys), 1'000'000);
     const std::size_t plain = pack_uses(leaf_of(event)).value().size();
-    std::vector<UseRow>& rows = std::get<KeysUsed>(event.body).rows;
+    std::vector<UseRow>& rows = get<KeysUsed>(event.body).rows;
     for (UseRow& row : rows) row.window = 1'800'057'600'000;
     const std::string windowed = pack_uses(leaf_of(event)).value();
     CHECK(windowed.size() < plain + 16);
@@ -197,7 +197,7 @@ TEST_CASE("uses that were packed once are still read, and packed alike") {
         // The first line has ids, the others numbers.
         if (lines++ > 0) {
             std::uint64_t number = 5000;
-            for (const UseRow& row : std::get<KeysUsed>(event->body).rows)
+            for (const UseRow& row : get<KeysUsed>(event->body).rows)
                 if (!numbers.number_of(row.key)) numbers.list(row.key, number += 2);
         }
         CHECK(unpack_uses(packed, &numbers) == leaf);

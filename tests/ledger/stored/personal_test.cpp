@@ -64,7 +64,7 @@ TEST_CASE("a commitment is the digest of the salt and the value") {
     const auto decoded = decode(stored.leaf, stored.personal);
     REQUIRE(decoded);
     CHECK(decoded->envelope.reason.commitment == event.envelope.reason.commitment);
-    CHECK(std::get<KeyChanged>(decoded->body).after.name.commitment == Digest{});
+    CHECK(get<KeyChanged>(decoded->body).after.name.commitment == Digest{});
 }
 
 TEST_CASE("the same values have other commitments under other salts") {
@@ -83,7 +83,7 @@ TEST_CASE("a value that is gone is marked erased, and the others stay") {
     CHECK(decoded->envelope.actor.address == Erasable("192.0.2.7"));
     CHECK(decoded->envelope.reason.erased);
     CHECK(decoded->envelope.reason.value.empty());
-    const auto& fact = std::get<KeyChanged>(decoded->body);
+    const auto& fact = get<KeyChanged>(decoded->body);
     CHECK(fact.after.owner.erased);
     CHECK(fact.before.owner == Erasable("ana@example.com"));
     CHECK_FALSE(fact.before.name.erased);
@@ -144,7 +144,7 @@ TEST_CASE("the address of a row has the row's number") {
 
     const auto decoded = decode(stored.leaf, third);
     REQUIRE(decoded);
-    const auto& rows = std::get<KeysUsed>(decoded->body).rows;
+    const auto& rows = get<KeysUsed>(decoded->body).rows;
     CHECK(rows[0].address.erased);
     CHECK(rows[1].address == Erasable());
     CHECK(rows[2].address == Erasable("192.0.2.3"));

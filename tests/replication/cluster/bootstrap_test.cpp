@@ -61,11 +61,11 @@ TEST_CASE("a ledger's first events stand as they would after a start") {
     Begun begun;
     const auto events = events_of(begun.log);
     REQUIRE(events.size() == 5);
-    CHECK(std::holds_alternative<LedgerStarted>(events[0].body));
-    CHECK(std::get<FormatRaised>(events[1].body).format() == ledger_format_newest);
-    CHECK(std::holds_alternative<WorkspaceCreated>(events[2].body));
-    CHECK(std::holds_alternative<KeyCreated>(events[3].body));
-    CHECK(std::holds_alternative<LedgerStopped>(events[4].body));
+    CHECK(holds_alternative<LedgerStarted>(events[0].body));
+    CHECK(get<FormatRaised>(events[1].body).format() == ledger_format_newest);
+    CHECK(holds_alternative<WorkspaceCreated>(events[2].body));
+    CHECK(holds_alternative<KeyCreated>(events[3].body));
+    CHECK(holds_alternative<LedgerStopped>(events[4].body));
     // What a rebuild makes of them is what was written with them.
     std::vector<std::string> streams;
     begun.log.rows(Family::streams, "", "\xff\xff", [&](std::string_view, std::string_view row) {
@@ -101,7 +101,7 @@ TEST_CASE("a ledger that was begun can be started, without a gap") {
     RunningSequencer running(begun.log, begun.clock);
     REQUIRE(running.stop());
     for (const Event& event : events_of(begun.log)) {
-        CHECK_FALSE(std::holds_alternative<UsageGap>(event.body));
+        CHECK_FALSE(holds_alternative<UsageGap>(event.body));
     }
 }
 
@@ -165,7 +165,7 @@ TEST_CASE("a ledger that goes on as another log says which key signs from there 
                 .has_value());
     const auto events = events_of(begun.log);
     REQUIRE(events.size() == before + 1);
-    CHECK(std::get<LogKeyRotated>(events.back().body) == rotated);
+    CHECK(get<LogKeyRotated>(events.back().body) == rotated);
     CHECK(events.back().envelope.reason == "restored");
     CHECK(begun.log.row(Family::meta, log_key_row) == rotated.after);
 

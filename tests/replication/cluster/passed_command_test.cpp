@@ -57,7 +57,7 @@ TEST_CASE("a node can ask for a new root key, and for no other key") {
     auto heard = decode_passed(encode_passed(said, random));
     REQUIRE(heard);
     CHECK(heard->reason == "it was lost");
-    const auto& command = std::get<CreateKey>(heard->command);
+    const auto& command = get<CreateKey>(heard->command);
     CHECK(command.key == made.root.key);
     CHECK(command.digest == made.wanted.digest);
     CHECK(command.hint == made.wanted.hint);

@@ -166,7 +166,7 @@ TEST_CASE("an import draws its IDs and salts in few calls, and uses none twice")
     std::set<Digest> commitments;
     for (const SealedEvent& sealed : builder.events()) {
         ids.insert(sealed.event.envelope.id);
-        commitments.insert(std::get<KeyCreated>(sealed.event.body).settings.name.commitment);
+        commitments.insert(get<KeyCreated>(sealed.event.body).settings.name.commitment);
     }
     CHECK(ids.size() == count);
     CHECK(commitments.size() == count);
@@ -232,7 +232,7 @@ TEST_CASE("uses that follow each other are one event, which each of their answer
     given.builder.end_uses();
     const std::vector<SealedEvent> events = given.builder.events();
     REQUIRE(events.size() == 3);
-    const auto& used = std::get<KeysUsed>(events[0].event.body);
+    const auto& used = get<KeysUsed>(events[0].event.body);
     REQUIRE(used.rows.size() == 3);
     CHECK(events[0].event.envelope.time == noon + 3s);
     CHECK(used.rows[0].last == noon + 1s);
@@ -243,7 +243,7 @@ TEST_CASE("uses that follow each other are one event, which each of their answer
     CHECK(chained(used.rows[0], 1, 1, 1));
     CHECK(chained(used.rows[1], 2, 1, 2));
     CHECK(chained(used.rows[2], 1, 2, 1));
-    CHECK(chained(std::get<KeysUsed>(events[2].event.body).rows[0], 1, 3, 3));
+    CHECK(chained(get<KeysUsed>(events[2].event.body).rows[0], 1, 3, 3));
     given.commit();
     CHECK(given.tables.find_key(key_id(1))->use().quota_spent == 5);
     CHECK(given.tables.find_key(key_id(1))->use().last_seq == 5);
@@ -263,7 +263,7 @@ TEST_CASE("uses that are too many for one event go on in the next") {
     std::uint64_t total = 0;
     for (std::size_t i = 1; i < events.size(); ++i) {
         CHECK(given.builder.batch().events[i].leaf.size() <= leaf_bytes_max);
-        for (const UseRow& row : std::get<KeysUsed>(events[i].event.body).rows) {
+        for (const UseRow& row : get<KeysUsed>(events[i].event.body).rows) {
             REQUIRE(row.total == ++total);
             REQUIRE(row.prev_seq == i);
         }
@@ -341,7 +341,7 @@ TEST_CASE("a use that is committed before its answer names the start that counte
     given.tables.set_own_run({7, 3});
     REQUIRE(given.builder.add(asked(new_key(1))).has_value());
     REQUIRE(given.builder.add(asked(use_of(digest_of(1)))).has_value());
-    const auto& used = std::get<KeysUsed>(given.builder.events()[1].event.body);
+    const auto& used = get<KeysUsed>(given.builder.events()[1].event.body);
     CHECK(used.flush == FlushTag{.node = 7, .boot = 3, .number = 0});
 }
 

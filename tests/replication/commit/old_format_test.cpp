@@ -34,7 +34,7 @@ struct OldLedger {
     void check_that_it_moved_first_and_once() const {
         const std::vector<Event> added = events_of(log, old_events);
         const auto is_move = [](const Event& event) {
-            return std::holds_alternative<FormatRaised>(event.body);
+            return holds_alternative<FormatRaised>(event.body);
         };
         REQUIRE(std::ranges::count_if(added, is_move) == 1);
         CHECK(is_move(added.front()));
@@ -72,7 +72,7 @@ TEST_CASE_METHOD(OldLedger, "a follower leaves the format alone, and moves it on
     REQUIRE(running.run_until([&] { return !has_old_format(running.tables); }));
     check_that_it_moved_first_and_once();
     REQUIRE(told.size() == 1);
-    CHECK(std::holds_alternative<RecordStart>(told.front()));
+    CHECK(holds_alternative<RecordStart>(told.front()));
 }
 
 TEST_CASE_METHOD(OldLedger, "a stopped node moves an old ledger before it changes it") {

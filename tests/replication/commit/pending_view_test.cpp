@@ -194,7 +194,7 @@ TEST_CASE("the gap after a crash is the same wherever the batches end") {
         if (!is_one_batch) history.commit({flush});
         history.commit({flush, asked(RecordStart{{9, 2, "1"}})});
         const std::vector<Applied> events = applied_in(history.log);
-        return row.first - std::get<UsageGap>(events[events.size() - 2].event.body).from;
+        return row.first - get<UsageGap>(events[events.size() - 2].event.body).from;
     };
     CHECK(gap_start(false) == counted_late_max);
     CHECK(gap_start(true) == counted_late_max);

@@ -85,8 +85,8 @@ public:
         if (words_.empty()) return;
         world_.ledger.commit({asked(words_.front())});
         if (!is_answered) return;
-        const auto* lease = std::get_if<LeaseQuota>(&words_.front());
-        purses_->said(lease ? lease->key : std::get<ReturnQuota>(words_.front()).key);
+        const auto* lease = get_if<LeaseQuota>(&words_.front());
+        purses_->said(lease ? lease->key : get<ReturnQuota>(words_.front()).key);
         words_.pop_front();
     }
     void say_all() {

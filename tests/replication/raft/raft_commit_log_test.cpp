@@ -204,7 +204,7 @@ TEST_CASE("a ledger of one voter begins, commits, stops, and begins again where 
         REQUIRE(run_until(context, [&] { return node.sequencer.counts().snapshots > 0; }));
         node.sequencer.stop();
         REQUIRE(run_until(context, [&] { return context.stopped(); }));
-        CHECK(std::holds_alternative<LedgerStopped>(events_of(log).back().body));
+        CHECK(holds_alternative<LedgerStopped>(events_of(log).back().body));
         digest = node.tables.digest();
     }
 }

@@ -221,7 +221,7 @@ TEST_CASE("without the details, replays come to the same keys, uses, quotas and 
             const auto item = cursor->next();
             const auto event = decode(item->leaf, item->personal);
             REQUIRE(event);
-            CHECK_FALSE(std::holds_alternative<KeysUsed>(event->body));
+            CHECK_FALSE(holds_alternative<KeysUsed>(event->body));
         }
 
         CHECK(flaw_of(live.log) == "");
@@ -319,7 +319,7 @@ TEST_CASE("a summary of keys that many nodes have leased is cut into parts that 
     std::size_t leases = 0;
     for (std::uint64_t seq = first; seq < live.log.next_seq(); ++seq) {
         const PastEvent part = *history.event(seq);
-        for (const StatedUse& row : std::get<UsageSummarized>(part.event.body).rows)
+        for (const StatedUse& row : get<UsageSummarized>(part.event.body).rows)
             leases += row.leases.size();
     }
     CHECK(live.log.next_seq() - first > 1);

@@ -94,12 +94,12 @@ TEST_CASE("what an owner's time with a key left behind is deleted, and nobody el
 
     const Event created = ledger.event(ledger.created);
     CHECK(is_lost(created.envelope.reason));
-    CHECK(is_lost(std::get<KeyCreated>(created.body).settings.name));
-    CHECK(is_lost(std::get<KeyCreated>(created.body).settings.owner));
+    CHECK(is_lost(get<KeyCreated>(created.body).settings.name));
+    CHECK(is_lost(get<KeyCreated>(created.body).settings.owner));
     const Event other = ledger.event(ledger.other_created);
-    CHECK(std::get<KeyCreated>(other.body).settings.owner == Erasable("bob"));
+    CHECK(get<KeyCreated>(other.body).settings.owner == Erasable("bob"));
     const Event used = ledger.event(ledger.used);
-    for (const UseRow& row : std::get<KeysUsed>(used.body).rows)
+    for (const UseRow& row : get<KeysUsed>(used.body).rows)
         CHECK(is_lost(row.address) == (row.key == key_id(2)));
 }
 
@@ -141,7 +141,7 @@ TEST_CASE("an erasure that has to wait doesn't keep the values of the next one r
     while (eraser.step()) {
     }
     const Event other = ledger.event(ledger.other_created);
-    CHECK(is_lost(std::get<KeyCreated>(other.body).settings.owner));
+    CHECK(is_lost(get<KeyCreated>(other.body).settings.owner));
     CHECK(ValuesEraser::erased_until(ledger.log) == 0);
 
     ledger.backup.clear();
@@ -181,7 +181,7 @@ TEST_CASE("addresses are erased from checks that a rule has removed, and this no
     }
     CHECK(ValuesEraser::erased_until(ledger.log) == ledger.erased + 1);
     const Event used = ledger.event(ledger.used);
-    for (const UseRow& row : std::get<KeysUsed>(used.body).rows)
+    for (const UseRow& row : get<KeysUsed>(used.body).rows)
         CHECK(is_lost(row.address) == (row.key == key_id(2)));
 }
 

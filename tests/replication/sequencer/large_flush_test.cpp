@@ -117,7 +117,7 @@ void require_whole_chains(const FlushedLedger& ledger) {
         if (const KeyId* key = key_of(event.body)) expected[*key].last_seq = event.envelope.seq;
         if (event.envelope.stream.kind != StreamKind::uses) continue;
         REQUIRE(event.envelope.previous == std::exchange(head, leaf_hash(item->leaf)));
-        const std::vector<UseRow>& rows = std::get<KeysUsed>(event.body).rows;
+        const std::vector<UseRow>& rows = get<KeysUsed>(event.body).rows;
         for (const UseRow& row : rows) {
             KeyUse& use = expected[row.key];
             use.total += row.count;
@@ -179,7 +179,7 @@ TEST_CASE("a large flush keeps its addresses on the way to the leader and into t
     std::size_t addresses = 0;
     for (const StoredEvent& stored : ledger.builder.batch().events) {
         const Event event = decode(stored.leaf, stored.personal).value();
-        for (const UseRow& row : std::get<KeysUsed>(event.body).rows)
+        for (const UseRow& row : get<KeysUsed>(event.body).rows)
             addresses += row.address.value == "192.0.2.1";
     }
     CHECK(addresses == flushed_rows);

@@ -250,7 +250,7 @@ TEST_CASE("simultaneous refunds take each unit once") {
     std::uint64_t refunded = 0;
     for (const Answer& one : refunds) {
         const std::uint64_t seq = std::get<Receipt>(shop.result_of(one)).first_seq;
-        refunded += std::get<KeysUsed>(events_of(shop.log, seq).at(0).body).rows.at(0).refunded;
+        refunded += get<KeysUsed>(events_of(shop.log, seq).at(0).body).rows.at(0).refunded;
     }
     CHECK(refunded == 300);
     CHECK(shop.log.usage_reads_by_ledger == 0);
@@ -291,7 +291,7 @@ TEST_CASE("paying a debt reads only the rows where the payment ends") {
     CHECK(shop.log.events_read < charges);
     std::int64_t from_credits = 0;
     for (const Event& event : events_of(shop.log, paid.first_seq))
-        if (const auto* used = std::get_if<KeysUsed>(&event.body))
+        if (const auto* used = get_if<KeysUsed>(&event.body))
             for (const UseRow& row : used->rows) from_credits += row.billed->from_credits;
     CHECK(from_credits == static_cast<std::int64_t>(credits));
 }
@@ -473,7 +473,7 @@ TEST_CASE("a stop decides the waiting commands, and is the last event") {
     const Answer change = shop.held(asked(on_plan("ann", "yearly")));
     REQUIRE(shop.node->stop());
     CHECK(std::get<Receipt>(change->value()).events > 0);
-    CHECK(std::holds_alternative<LedgerStopped>(events_of(shop.log).back().body));
+    CHECK(holds_alternative<LedgerStopped>(events_of(shop.log).back().body));
 }
 
 TEST_CASE("waiting commands are bounded, and leave the queue to checks") {

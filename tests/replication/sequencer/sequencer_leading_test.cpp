@@ -112,7 +112,7 @@ TEST_CASE("who does not lead refuses clients, and says its own once it leads") {
     CHECK(log.next_seq() == before);
     running.commits.lead(true);
     REQUIRE(running.run_until([&] { return running.started; }));
-    CHECK(std::holds_alternative<LedgerStarted>(events_of(log).back().body));
+    CHECK(holds_alternative<LedgerStarted>(events_of(log).back().body));
 }
 
 TEST_CASE("a seal that waited for leadership is dropped if another leader has sealed more") {
@@ -148,10 +148,10 @@ TEST_CASE("what the node itself says is said again where nobody knows what came 
     given.running->commits.outcome = CommitOutcome::committed;
     given.running->commits.lead(true);
     const auto is_told = [&] {
-        return std::holds_alternative<KeysUsed>(events_of(given.log).back().body);
+        return holds_alternative<KeysUsed>(events_of(given.log).back().body);
     };
     REQUIRE(given.running->run_until(is_told));
-    const auto used = std::get<KeysUsed>(events_of(given.log).back().body);
+    const auto used = get<KeysUsed>(events_of(given.log).back().body);
     REQUIRE(used.rows.size() == 1);
     CHECK(used.rows.front().count == 3);
 }
@@ -170,23 +170,21 @@ TEST_CASE(
                              });
     running.commits.lead(false);
     REQUIRE(running.run_until([&] { return told.size() == 1; }));
-    CHECK(std::holds_alternative<RecordStart>(told[0]));
+    CHECK(holds_alternative<RecordStart>(told[0]));
     running.count(key_id(1), noon, 2);
     answers[0](false);  // nobody took it
     REQUIRE(running.run_until([&] { return told.size() == 2; }));
-    CHECK(std::holds_alternative<RecordStart>(told[1]));
+    CHECK(holds_alternative<RecordStart>(told[1]));
     CHECK_FALSE(running.started);
     answers[1](true);
     CHECK(running.started);
     REQUIRE(running.run_until([&] { return told.size() == 3; }));
-    REQUIRE(std::holds_alternative<RecordUses>(told[2]));
-    CHECK(std::get<RecordUses>(told[2]).rows.front().count == 2);
+    REQUIRE(holds_alternative<RecordUses>(told[2]));
+    CHECK(get<RecordUses>(told[2]).rows.front().count == 2);
     // It was told, but nobody knows: it is said here, since this node leads by now.
     running.commits.lead(true);
     answers[2](false);
-    const auto is_told = [&] {
-        return std::holds_alternative<KeysUsed>(events_of(log).back().body);
-    };
+    const auto is_told = [&] { return holds_alternative<KeysUsed>(events_of(log).back().body); };
     CHECK(running.run_until(is_told));
 }
 
@@ -213,7 +211,7 @@ TEST_CASE("a stop keeps overdrawn checks that the leader has confirmed but the t
     }
     const std::vector<Submission> unsaid = running.sequencer->take_unsaid();
     REQUIRE(unsaid.size() == 1);
-    CHECK(std::get<RecordUses>(unsaid.front().command).rows.front().overdrawn);
+    CHECK(get<RecordUses>(unsaid.front().command).rows.front().overdrawn);
 }
 
 TEST_CASE("what another node says is refused with its batch, and never said later") {

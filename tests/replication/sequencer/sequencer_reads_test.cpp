@@ -20,8 +20,8 @@ HistoryRead read_of(std::string route) {
 
 std::vector<Event> reads_in(const EventLog& log) {
     std::vector<Event> reads = events_of(log);
-    std::erase_if(
-        reads, [](const Event& event) { return !std::holds_alternative<HistoryRead>(event.body); });
+    std::erase_if(reads,
+                  [](const Event& event) { return !holds_alternative<HistoryRead>(event.body); });
     return reads;
 }
 
@@ -39,7 +39,7 @@ TEST_CASE("a read is an event soon after it, and an idle ledger grows no further
     const Event stated = reads_in(log).front();
     CHECK(stated.envelope.actor == reader);
     CHECK(stated.envelope.stream == Stream{.kind = StreamKind::audit, .key = {}});
-    CHECK(std::get<HistoryRead>(stated.body).count == 1);
+    CHECK(get<HistoryRead>(stated.body).count == 1);
 
     // Who sees that event reads again: it is counted, and stated when the hour is over.
     for (std::uint64_t i = 1; i <= 5; ++i) {
@@ -51,7 +51,7 @@ TEST_CASE("a read is an event soon after it, and an idle ledger grows no further
     CHECK(reads_in(log).size() == 1);
     clock.advance(1h);
     REQUIRE(running.run_until([&] { return reads_in(log).size() == 2; }));
-    CHECK(std::get<HistoryRead>(reads_in(log).back().body).count == 5);
+    CHECK(get<HistoryRead>(reads_in(log).back().body).count == 5);
     CHECK(running.stop());
 }
 
@@ -66,8 +66,8 @@ TEST_CASE("a stop states what was read, before it says that it stopped") {
     CHECK(running.stop());
     const std::vector<Event> events = events_of(log);
     REQUIRE(events.size() >= 2);
-    CHECK(std::holds_alternative<HistoryRead>(events[events.size() - 2].body));
-    CHECK(std::holds_alternative<LedgerStopped>(events.back().body));
+    CHECK(holds_alternative<HistoryRead>(events[events.size() - 2].body));
+    CHECK(holds_alternative<LedgerStopped>(events.back().body));
 }
 
 TEST_CASE("reads that are said again are known again, and others are not taken for them") {

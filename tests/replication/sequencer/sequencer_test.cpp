@@ -59,7 +59,7 @@ TEST_CASE("a start is in the log before it is said to have begun") {
     CHECK_FALSE(running.started);
     running.commits.release();
     REQUIRE(running.run_until([&] { return running.started; }));
-    const auto started = std::get<LedgerStarted>(events_of(given.log).back().body);
+    const auto started = get<LedgerStarted>(events_of(given.log).back().body);
     CHECK(started ==
           LedgerStarted{7, 1, version_with_format(program_version(), ledger_format_newest)});
 }

@@ -163,7 +163,7 @@ private:
 std::uint64_t counted_in(const EventLog& log) {
     std::uint64_t counted = 0;
     for (const Event& event : events_of(log)) {
-        const auto* flush = std::get_if<KeysUsed>(&event.body);
+        const auto* flush = get_if<KeysUsed>(&event.body);
         if (!flush) continue;
         for (const UseRow& row : flush->rows) counted += row.count;
     }
@@ -213,7 +213,7 @@ TEST_CASE("what several threads ask is answered once each, in order, and seen wh
     }
     CHECK(seqs.size() == clients * 150);
     CHECK(counted_in(log) == used);
-    CHECK(std::holds_alternative<LedgerStopped>(events_of(log).back().body));
+    CHECK(holds_alternative<LedgerStopped>(events_of(log).back().body));
     Tables restored;
     CHECK(restore(log, restored, Rebuild::if_needed).restored.snapshot > 0);
     CHECK(difference(ledger.tables, restored) == "");
@@ -276,7 +276,7 @@ TEST_CASE("whoever asks while the ledger stops has an answer, and the stop is th
             created += client.seqs.size();
         }
         REQUIRE(ledger.tables.keys_count() == created + 1);
-        REQUIRE(std::holds_alternative<LedgerStopped>(events_of(log).back().body));
+        REQUIRE(holds_alternative<LedgerStopped>(events_of(log).back().body));
     }
 }
 

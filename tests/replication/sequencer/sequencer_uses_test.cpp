@@ -40,7 +40,7 @@ std::uint64_t total_of(const RunningSequencer& running, std::uint32_t key = 1) {
 std::uint64_t counted_in(const EventLog& log) {
     std::uint64_t counted = 0;
     for (const Event& event : events_of(log)) {
-        const auto* used = std::get_if<KeysUsed>(&event.body);
+        const auto* used = get_if<KeysUsed>(&event.body);
         if (!used) continue;
         for (const UseRow& row : used->rows) counted += row.count;
     }
@@ -51,7 +51,7 @@ template <class Body>
 std::vector<Body> all_of(const EventLog& log) {
     std::vector<Body> found;
     for (const Event& event : events_of(log)) {
-        if (const auto* body = std::get_if<Body>(&event.body)) found.push_back(*body);
+        if (const auto* body = get_if<Body>(&event.body)) found.push_back(*body);
     }
     return found;
 }
@@ -125,7 +125,7 @@ TEST_CASE("a stop during a backlog records all of it, and what came after") {
         running.commits.release();
         REQUIRE(running.run_until([&] { return running.context.stopped(); }));
         CHECK(counted_in(given.log) == 17);
-        CHECK(std::holds_alternative<LedgerStopped>(events_of(given.log).back().body));
+        CHECK(holds_alternative<LedgerStopped>(events_of(given.log).back().body));
     }
     SECTION("without a leader, it is left for the next start") {
         running.commits.lead(false);
@@ -134,7 +134,7 @@ TEST_CASE("a stop during a backlog records all of it, and what came after") {
         REQUIRE(running.stop());
         std::vector<std::size_t> rows;
         for (const Submission& unsaid : running.sequencer->take_unsaid()) {
-            const auto* flush = std::get_if<RecordUses>(&unsaid.command);
+            const auto* flush = get_if<RecordUses>(&unsaid.command);
             if (!flush) continue;
             rows.push_back(flush->rows.size());
             CHECK(flush->flush.number == rows.size());
@@ -163,7 +163,7 @@ TEST_CASE("a stop flushes all uses, and is the last event") {
     CHECK(std::holds_alternative<Receipt>(**accepted));
     CHECK(counted_in(given.log) == 7);
     CHECK(all_of<LedgerStopped>(given.log) == std::vector{LedgerStopped{7, 1}});
-    CHECK(std::holds_alternative<LedgerStopped>(events_of(given.log).back().body));
+    CHECK(holds_alternative<LedgerStopped>(events_of(given.log).back().body));
     CHECK(running.tables.runs().at(7).stopped);
 
     running.context.restart();
@@ -198,7 +198,7 @@ TEST_CASE("a stop while a flush is on its way waits for it, and flushes what cam
     REQUIRE(running.run_until([&] { return running.context.stopped(); }));
     CHECK(counted_in(given.log) == 7);
     CHECK(all_of<LedgerStopped>(given.log).size() == 1);
-    CHECK(std::holds_alternative<LedgerStopped>(events_of(given.log).back().body));
+    CHECK(holds_alternative<LedgerStopped>(events_of(given.log).back().body));
 }
 
 TEST_CASE("commands that were taken are done before a stop, in however many batches") {
@@ -214,7 +214,7 @@ TEST_CASE("commands that were taken are done before a stop, in however many batc
     running.commits.release();
     REQUIRE(running.stop());
     for (const Answer& answer : answers) CHECK(std::holds_alternative<Receipt>(answer->value()));
-    CHECK(std::holds_alternative<LedgerStopped>(events_of(given.log).back().body));
+    CHECK(holds_alternative<LedgerStopped>(events_of(given.log).back().body));
 }
 
 TEST_CASE("after an unclean stop the next start says which uses may be missing") {
@@ -234,14 +234,14 @@ TEST_CASE("after an unclean stop the next start says which uses may be missing")
     REQUIRE(running.run_until([&] { return running.started; }));
     const auto events = events_of(given.log, killed);
     REQUIRE(events.size() == 2);
-    const UsageGap gap = std::get<UsageGap>(events[0].body);
+    const UsageGap gap = get<UsageGap>(events[0].body);
     CHECK(gap.node == 7);
     CHECK(gap.boot == 1);
     // The flush was committed two seconds after what it told of was counted: what was counted
     // meanwhile may be missing too.
     CHECK(gap.from == noon + 3s - 1s);
     CHECK(gap.until == noon + 1h);
-    CHECK(std::get<LedgerStarted>(events[1].body).boot == 2);
+    CHECK(get<LedgerStarted>(events[1].body).boot == 2);
 }
 
 TEST_CASE("a gap begins before the first use of a long row, since its backlog may have had more") {

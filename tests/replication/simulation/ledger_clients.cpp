@@ -83,7 +83,7 @@ Submission LedgerClients::command() {
     const std::string name = "command " + std::to_string(++commands_);
     submission.reason = name;
     // Most uses can't be known again, and share events.
-    if (std::holds_alternative<UseKey>(submission.command) && pick(4) > 0) return submission;
+    if (holds_alternative<UseKey>(submission.command) && pick(4) > 0) return submission;
     submission.idempotency = Idempotency{.slot = sha256(name), .request = sha256(name + "'s body")};
     return submission;
 }

@@ -62,7 +62,7 @@ void LedgerCounters::say(std::size_t number) {
     if (!counter.saying) {
         if (stopping_) return;
         counter.saying = next_word(number);
-    } else if (auto* uses = std::get_if<RecordUses>(&*counter.saying);
+    } else if (auto* uses = get_if<RecordUses>(&*counter.saying);
                uses && mutation_ == LedgerMutation::repeats_are_new) {
         uses->flush.number = ++counter.flushes;
     }

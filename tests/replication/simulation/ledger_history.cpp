@@ -44,7 +44,7 @@ void LedgerHistory::used(std::uint64_t seq, const KeyId& key) {
     const std::string told = "a client was told of event " + std::to_string(seq);
     if (seq >= events_.size()) return violated(told + ", which no node shows");
     const auto event = decode(events_[seq].leaf, events_[seq].personal);
-    const auto* used = std::get_if<KeysUsed>(&event->body);
+    const auto* used = get_if<KeysUsed>(&event->body);
     if (!used || std::ranges::count(used->rows, key, &UseRow::key) == 0)
         violated(told + ", which tells of no use of its key");
     told_ = std::max(told_, seq);
@@ -60,7 +60,7 @@ std::uint64_t LedgerHistory::uses_told_by(std::uint64_t node) const {
     std::uint64_t uses = 0;
     for (const StoredEvent& stored : events_) {
         const auto event = decode(stored.leaf, stored.personal);
-        const auto* used = std::get_if<KeysUsed>(&event->body);
+        const auto* used = get_if<KeysUsed>(&event->body);
         if (!used || used->flush.node != node) continue;
         for (const UseRow& row : used->rows) uses += row.count;
     }
@@ -75,22 +75,22 @@ void LedgerHistory::check_rules() {
         const auto event = decode(stored.leaf, stored.personal);
         const auto& asked = event->envelope.idempotency;
         if (asked && !slots.insert(asked->slot).second) violated("a command was applied twice");
-        if (const auto* created = std::get_if<KeyCreated>(&event->body)) {
+        if (const auto* created = get_if<KeyCreated>(&event->body)) {
             if (created->settings.quota) limits[created->key] = created->settings.quota->limit;
-        } else if (const auto* gone = std::get_if<KeyRevoked>(&event->body)) {
+        } else if (const auto* gone = get_if<KeyRevoked>(&event->body)) {
             revoked.insert(gone->key);
-        } else if (const auto* credited = std::get_if<KeyCredited>(&event->body)) {
+        } else if (const auto* credited = get_if<KeyCredited>(&event->body)) {
             limits[credited->key] += credited->units;
-        } else if (const auto* used = std::get_if<KeysUsed>(&event->body)) {
+        } else if (const auto* used = get_if<KeysUsed>(&event->body)) {
             if (used->is_charge()) continue;  // it may overshoot, and be of a revoked key
             for (const UseRow& row : used->rows) {
                 if (row.count == 0) ++shared_checks_;
                 if (revoked.contains(row.key)) violated("a revoked key was used");
                 spent[row.key] += row.cost;
             }
-        } else if (const auto* leased = std::get_if<QuotaLeased>(&event->body)) {
+        } else if (const auto* leased = get_if<QuotaLeased>(&event->body)) {
             spent[leased->of_key] += leased->units;
-        } else if (const auto* returned = std::get_if<QuotaReturned>(&event->body)) {
+        } else if (const auto* returned = get_if<QuotaReturned>(&event->body)) {
             if (returned->units > spent[returned->of_key]) violated("units came back twice");
             spent[returned->of_key] -= returned->units;
         }

@@ -18,10 +18,10 @@ void ActorNames::name(Envelope& envelope) {
             continue;
         const std::optional<Event> event = decode(item->leaf, item->personal);
         if (!event) continue;
-        const auto* created = std::get_if<KeyCreated>(&event->body);
+        const auto* created = get_if<KeyCreated>(&event->body);
         if (created && is_identity(created->origin))
             names_[created->key] = created->settings.name.value;
-        const auto* changed = std::get_if<KeyChanged>(&event->body);
+        const auto* changed = get_if<KeyChanged>(&event->body);
         if (changed && changed->has(Setting::name) && names_.contains(changed->key))
             names_[changed->key] = changed->after.name.value;
     }

@@ -268,7 +268,7 @@ ExitCode export_events(const Events& events, ExportFormat format, std::uint64_t 
                 "event " + std::to_string(item->seq) +
                     " is damaged; the export stops before it, and --to FILE is not created");
         }
-        if (std::holds_alternative<EventRemoved>(event->body)) {
+        if (holds_alternative<EventRemoved>(event->body)) {
             ++removed;
             continue;
         }

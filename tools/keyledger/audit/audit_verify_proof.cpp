@@ -41,7 +41,7 @@ std::string told_of(const RemovedChecks& removed) {
 }
 
 std::string plan_line(const Event& event) {
-    const auto& set = std::get<PlanSet>(event.body);
+    const auto& set = get<PlanSet>(event.body);
     std::string text = "plan " + (is_slug(set.slug) ? set.slug : "?") + " " +
                        std::string(to_text(set.action)) + " at " + to_rfc3339(event.envelope.time) +
                        ", event " + std::to_string(event.envelope.seq);

@@ -14,16 +14,16 @@ constexpr std::string_view reading_scope = "events:read";
 bool records_reading(std::string_view entry) {
     const auto event = decode(entry, {});
     if (!event) return false;
-    if (const auto* used = std::get_if<KeysUsed>(&event->body)) {
+    if (const auto* used = get_if<KeysUsed>(&event->body)) {
         return std::ranges::all_of(used->rows,
                                    [](const UseRow& row) { return row.scope == reading_scope; });
     }
-    if (const auto* request = std::get_if<RequestAnswered>(&event->body))
+    if (const auto* request = get_if<RequestAnswered>(&event->body))
         return request->method == "GET";
-    return std::holds_alternative<HistoryRead>(event->body) ||
-           std::holds_alternative<DeliveriesStated>(event->body) ||
-           std::holds_alternative<FeedSealed>(event->body) ||
-           std::holds_alternative<StreamHeadsSealed>(event->body);
+    return holds_alternative<HistoryRead>(event->body) ||
+           holds_alternative<DeliveriesStated>(event->body) ||
+           holds_alternative<FeedSealed>(event->body) ||
+           holds_alternative<StreamHeadsSealed>(event->body);
 }
 
 }}  // namespace keyledger::tools

@@ -21,8 +21,8 @@ Result<void, Failure> list_lost_revocations(const EventLog& restored, const std:
             return Failure{"event " + std::to_string(item->seq) + " is damaged",
                            ExitCode::integrity};
         const KeyId& key = event->envelope.stream.key;
-        if (std::holds_alternative<KeyCreated>(event->body)) unrevoked.insert(key);
-        if (std::holds_alternative<KeyRevoked>(event->body)) unrevoked.erase(key);
+        if (holds_alternative<KeyCreated>(event->body)) unrevoked.insert(key);
+        if (holds_alternative<KeyRevoked>(event->body)) unrevoked.erase(key);
     }
     TRY(or_failure(cursor->status(), ExitCode::integrity));
 

@@ -115,7 +115,7 @@ EraseValues repeated_erasure(const EventLog& log, const Tables& tables, ListedEr
         if (!read || read->event.envelope.time != value.time) continue;
         erase.values.push_back(value);
         const std::string_view name = personal_name(value.ordinal);
-        const auto* set = std::get_if<WebhookSet>(&read->event.body);
+        const auto* set = get_if<WebhookSet>(&read->event.body);
         const auto hook = set && name == "url" ? webhooks->find(set->webhook) : webhooks->end();
         if (hook != webhooks->end() && hook->second.url == set->url.value)
             without_url.insert(hook->first);

@@ -237,10 +237,10 @@ constexpr const LossRule* find_loss_rule(std::string_view type) {
 }
 
 template <class... Facts>
-constexpr bool has_all_loss_rules(std::type_identity<std::variant<Facts...>>) {
+constexpr bool has_all_loss_rules(TypeList<Facts...>) {
     return ((find_loss_rule(Facts::event_kind.name) != std::end(loss_rules)) && ...);
 }
-static_assert(has_all_loss_rules(std::type_identity<AnyFact>{}),
+static_assert(has_all_loss_rules(AnyFact{}),
               "Say in loss_rules what it means when a restore loses the new event.");
 
 }  // namespace

@@ -127,9 +127,9 @@ private:
             call.headers.push_back({"Accept", "application/octet-stream"});
             const auto event = decode(api_.ask_patiently(call).body, {});
             if (!event) continue;
-            if (const auto* created = std::get_if<KeyCreated>(&event->body))
+            if (const auto* created = get_if<KeyCreated>(&event->body))
                 digests.push_back("sha256:" + to_hex(view_of(created->digest)));
-            if (const auto* rotated = std::get_if<KeyRotated>(&event->body))
+            if (const auto* rotated = get_if<KeyRotated>(&event->body))
                 digests.push_back("sha256:" + to_hex(view_of(rotated->digest)));
         }
         return digests;

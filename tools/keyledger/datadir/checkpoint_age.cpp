@@ -25,9 +25,9 @@ bool tells_of_others(const EventLog& log, std::uint64_t from) {
     while (const auto item = cursor->next()) {
         const auto event = decode(item->leaf, item->personal);
         if (!event) return false;
-        if (std::holds_alternative<NodeRemoved>(event->body)) return true;
-        if (is_other(std::get_if<NodeAdded>(&event->body))) return true;
-        if (is_other(std::get_if<LedgerStarted>(&event->body))) return true;
+        if (holds_alternative<NodeRemoved>(event->body)) return true;
+        if (is_other(get_if<NodeAdded>(&event->body))) return true;
+        if (is_other(get_if<LedgerStarted>(&event->body))) return true;
     }
     return false;
 }
@@ -61,8 +61,8 @@ CheckpointAge age_of(const EventLog& log, const TreeHead& checkpoint, const std:
                                        : "a later start must have signed a newer one"),
                     {}};
         }
-        started = started || std::holds_alternative<LedgerStarted>(event->body);
-        const auto* stop = std::get_if<LedgerStopped>(&event->body);
+        started = started || holds_alternative<LedgerStarted>(event->body);
+        const auto* stop = get_if<LedgerStopped>(&event->body);
         stopped = stop && stop->node == node_id(log);
     }
     return {

@@ -28,7 +28,7 @@ std::optional<std::string> other_key_than_stated(const EventLog& log,
     std::optional<std::string> named = log.row(Family::meta, log_key_row);
     for (const StoredEvent& stored : events_behind(log)) {
         const auto event = decode(stored.leaf, stored.personal);
-        const auto* rotated = event ? std::get_if<LogKeyRotated>(&event->body) : nullptr;
+        const auto* rotated = event ? get_if<LogKeyRotated>(&event->body) : nullptr;
         if (rotated) named = rotated->after;
     }
     const auto is_it = [&](const VerifierKey& key) { return to_text(key) == *named; };

@@ -71,7 +71,7 @@ void DemoPlanner::sign_up(const DemoActor& by, std::string_view workspace,
     const std::string metadata = R"({"crmId":)" + std::to_string(10'000 + dice.below(9000)) + "}";
     Timestamp time = now - std::chrono::days(30);  // so that everybody has a past statement
     for (DemoStep& step : steps_) {
-        auto* key = std::get_if<CreateKey>(&step.submission.command);
+        auto* key = get_if<CreateKey>(&step.submission.command);
         if (!key || key->workspace != workspace || key->settings.owner != owner.name) continue;
         time = std::min(time, step.time - 1min);
         key->settings.metadata = metadata;

@@ -42,7 +42,7 @@ struct ExportApi::Ledger {
             if (index.end() % events_per_segment == 0)
                 index.store_segment(
                     [&](const std::vector<Row>& rows) { return log.put(rows).has_value(); });
-            if (const auto* next = std::get_if<StreamHeadsSealed>(&event.body)) {
+            if (const auto* next = get_if<StreamHeadsSealed>(&event.body)) {
                 if (seal.seq != 0 && seal.seq <= next->at_seq) seal.earlier_seal = seal.seq;
                 seal.at_seq = next->at_seq;
                 seal.seq = event.envelope.seq;

@@ -14,7 +14,7 @@ public:
     void add(const Event& event) {
         const Envelope& envelope = event.envelope;
         Stream& stream = envelope.stream.kind == StreamKind::uses ? uses_ : reads_;
-        if (std::holds_alternative<EventRemoved>(event.body)) {
+        if (holds_alternative<EventRemoved>(event.body)) {
             stream.hashes_end = envelope.seq + 1;
             ++hashes_;
             return;
@@ -25,8 +25,7 @@ public:
         if (hashes_ > 0) return;
         whole_.end = envelope.seq + 1;
         if (!has_late_reporters_) whole_.until = envelope.time - recording_delay_max;
-        if (std::holds_alternative<EdgeStarted>(event.body) ||
-            std::holds_alternative<NodeAdded>(event.body))
+        if (holds_alternative<EdgeStarted>(event.body) || holds_alternative<NodeAdded>(event.body))
             has_late_reporters_ = true;
     }
 

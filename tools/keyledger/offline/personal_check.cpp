@@ -54,10 +54,10 @@ void PersonalCheck::add_stated(std::vector<Stated>& out, const Event& event) {
     };
     add("actorAddress", envelope.actor.address);
     add("reason", envelope.reason);
-    if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+    if (const auto* created = get_if<KeyCreated>(&event.body)) {
         add("name", created->settings.name);
         add("owner", created->settings.owner);
-    } else if (const auto* changed = std::get_if<KeyChanged>(&event.body)) {
+    } else if (const auto* changed = get_if<KeyChanged>(&event.body)) {
         if ((changed->changed & bit_of(Setting::name)) != 0) add("name", changed->after.name);
         if ((changed->changed & bit_of(Setting::owner)) != 0) add("owner", changed->after.owner);
     }

@@ -47,8 +47,8 @@ bool key_ever_had(const ExportApi& ledger, const KeyId& id, const std::string& n
     const auto gave_it = [&](std::uint64_t seq) {
         const std::optional<PastEvent> past = ledger.history().event(seq);
         if (!past) return false;
-        const auto* const created = std::get_if<KeyCreated>(&past->event.body);
-        const auto* const changed = std::get_if<KeyChanged>(&past->event.body);
+        const auto* const created = get_if<KeyCreated>(&past->event.body);
+        const auto* const changed = get_if<KeyChanged>(&past->event.body);
         return (created && has_it(created->settings)) || (changed && has_it(changed->after));
     };
     // Most keys have one event, which is found without searching the index.
@@ -62,7 +62,7 @@ bool key_ever_had(const ExportApi& ledger, const KeyId& id, const std::string& n
 bool was_bound_anew(const ExportApi& ledger, const KeyId& id) {
     const auto binds_it = [&](std::uint64_t seq) {
         const std::optional<PastEvent> past = ledger.history().event(seq);
-        const auto* const changed = past ? std::get_if<KeyChanged>(&past->event.body) : nullptr;
+        const auto* const changed = past ? get_if<KeyChanged>(&past->event.body) : nullptr;
         return changed && changed->has(Setting::resource);
     };
     constexpr std::size_t all = std::numeric_limits<std::size_t>::max();

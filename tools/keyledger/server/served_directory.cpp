@@ -36,7 +36,7 @@ void state_rotation(const SigningKeys* keys, const EventLog& log, Sequencer& seq
 }
 
 bool is_stated_rotation(const EventLog& log, const Command& command) {
-    const auto* rotate = std::get_if<RotateLogKey>(&command);
+    const auto* rotate = get_if<RotateLogKey>(&command);
     return rotate && log.row(Family::meta, log_key_row) == rotate->rotated.after;
 }
 
