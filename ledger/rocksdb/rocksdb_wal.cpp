@@ -77,6 +77,12 @@ public:
         return status_;
     }
 
+    IOStatus flush_all() {
+        std::unique_lock lock(mutex_);
+        work_through(jobs_added_, lock);
+        return status_;
+    }
+
     IOStatus sync(WalFile& file) {
         if (IOStatus flushed = flush(file); !flushed.ok()) return flushed;
         const IOStatus synced = sync_written(file);
@@ -172,7 +178,11 @@ public:
     using FSWritableFile::Append;
     IOStatus Append(const rocksdb::Slice& data, const IOOptions& /*options*/,
                     IODebugContext* /*context*/) override {
+        appended_bytes_ += data.size();
         return queue_.add(file_, data.ToStringView());
+    }
+    std::uint64_t GetFileSize(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
+        return appended_bytes_;
     }
     IOStatus Flush(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
         return IOStatus::OK();
@@ -191,6 +201,7 @@ public:
 private:
     LogQueue& queue_;
     const std::shared_ptr<WalFile> file_;
+    std::atomic<std::uint64_t> appended_bytes_{0};  // also those that are still queued
 };
 
 // RocksDB deletes a log only after it has synced it, so nothing of it is queued then. A
@@ -208,10 +219,7 @@ public:
     IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                              std::unique_ptr<rocksdb::FSWritableFile>* file,
                              IODebugContext* context) override {
-        const bool is_log =
-            name.ends_with(".log") &&
-            std::filesystem::path(name).remove_filename().lexically_normal() == directory_;
-        if (!is_log) return target()->NewWritableFile(name, options, file, context);
+        if (!is_log(name)) return target()->NewWritableFile(name, options, file, context);
         const auto log = std::make_shared<WalFile>();
         log->name = name;
         log->options = options;
@@ -219,7 +227,22 @@ public:
         return queue_.add(log, {});
     }
 
+    // A checkpoint of RocksDB 9 copies as many bytes as it has appended, and fails if the file has
+    // fewer.
+    IOStatus NewSequentialFile(const std::string& name, const rocksdb::FileOptions& options,
+                               std::unique_ptr<rocksdb::FSSequentialFile>* file,
+                               IODebugContext* context) override {
+        if (is_log(name))
+            if (IOStatus flushed = queue_.flush_all(); !flushed.ok()) return flushed;
+        return target()->NewSequentialFile(name, options, file, context);
+    }
+
 private:
+    bool is_log(const std::string& name) const {
+        return name.ends_with(".log") &&
+               std::filesystem::path(name).remove_filename().lexically_normal() == directory_;
+    }
+
     const std::filesystem::path directory_;
     LogQueue queue_;
 };
