@@ -47,6 +47,8 @@ constexpr std::size_t long_block_bytes = std::size_t{16} * 1024;
 // What is read in a row is read ever further ahead, up to this.
 constexpr std::size_t read_ahead_bytes_max = std::size_t{2} * 1024 * 1024;
 constexpr double filter_bits_per_key = 10;
+// RocksDB 9 would write format 6, which 7.8 can't read. Ledgers and backups move between builds.
+constexpr std::uint32_t table_format = 5;
 constexpr std::uint64_t day_seconds = 24 * 60 * 60;
 
 class AddUsage final : public rocksdb::AssociativeMergeOperator {
@@ -184,7 +186,6 @@ void keep_files_small(rocksdb::ColumnFamilyOptions& family) {
     family.target_file_size_base = file_bytes;
     family.max_compaction_bytes = 2 * buffer_bytes;  // a larger file is split instead of moved
     family.level0_file_num_compaction_trigger = 1;
-    family.level_compaction_dynamic_level_bytes = false;
     family.max_bytes_for_level_base = 1;
     family.max_bytes_for_level_multiplier = 1e15;
     // Files that wait to be moved hardly overlap, so they are no reason to hold up commits.
@@ -206,8 +207,11 @@ rocksdb::ColumnFamilyOptions family_options(Column column, const OpenOptions& op
     family.max_write_buffer_number = write_buffers_max;
     family.level0_slowdown_writes_trigger = slowing_file_count;
     family.level0_stop_writes_trigger = stopping_file_count;
+    // The sizes below count from level 1. RocksDB 9 would fill the last level first.
+    family.level_compaction_dynamic_level_bytes = false;
     if (has_small_files(column)) keep_files_small(family);
     rocksdb::BlockBasedTableOptions table;
+    table.format_version = table_format;
     table.block_cache = cache;
     table.no_block_cache = column == Column::snapshots;  // Read once, when the program starts.
     if (has_long_blocks(column)) table.block_size = long_block_bytes;
@@ -354,6 +358,8 @@ rocksdb::DBOptions database_options(const OpenOptions& options) {
     database.max_total_wal_size = options.write_ahead_bytes_max;
     database.paranoid_checks = true;
     database.max_bgerror_resume_count = 0;  // a disk that failed is not tried again
+    // No start reads that file, and options must also change on a full disk (let_writes_wait).
+    database.fail_if_options_file_error = false;
     database.file_checksum_gen_factory = file_checksums();
 
     // A file that is written out in one go at its end holds up the next commit, which waits for the
