@@ -88,11 +88,16 @@ void write_node(JsonWriter& writer, const ClusterNode& node, bool live, Timestam
     writer.end_object();
 }
 
-// The leader makes a new node a learner only a moment after the ledger has recorded it, but whoever
-// added the node expects to find it at once.
-ClusterStatus with_added_nodes(ClusterStatus cluster, const Tables& tables) {
-    if (cluster.leader != cluster.self) return cluster;
+// Raft's learners follow the ledger a moment later, but whoever added or removed a node expects to
+// see that at once. A node that is removed just after it was added may even become a learner after
+// its removal was confirmed. A voter stays listed for as long as it votes.
+ClusterStatus with_recorded_learners(ClusterStatus cluster, const Tables& tables) {
     const auto recorded = tables.nodes();
+    std::erase_if(cluster.nodes, [&recorded](const ClusterNode& node) {
+        const auto known = recorded->find(static_cast<std::uint64_t>(node.node));
+        return node.role == NodeRole::learner && known != recorded->end() && known->second.removed;
+    });
+    if (cluster.leader != cluster.self) return cluster;
     for (const auto& [id, added] : *recorded) {
         const auto listed = std::ranges::find(cluster.nodes, NodeId{id}, &ClusterNode::node);
         if (added.removed || listed != cluster.nodes.end()) continue;
@@ -109,7 +114,7 @@ ClusterStatus with_added_nodes(ClusterStatus cluster, const Tables& tables) {
 
 // `self` is the node that the client asked, whichever one tells of the cluster.
 Responded answer_cluster(Exchange& exchange, const Tables& tables, int status) {
-    const ClusterStatus cluster = with_added_nodes(exchange.cluster->status(), tables);
+    const ClusterStatus cluster = with_recorded_learners(exchange.cluster->status(), tables);
     const Timestamp now = system_clock().now();
     const NodeId passed_by{exchange.request.passed_by};
     const NodeId asked = passed_by == no_node ? cluster.self : passed_by;
