@@ -18,6 +18,7 @@
 #include <rocksdb/perf_level.h>
 #include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
+#include <rocksdb/version.h>
 
 #include <algorithm>
 #include <array>
@@ -358,8 +359,10 @@ rocksdb::DBOptions database_options(const OpenOptions& options) {
     database.max_total_wal_size = options.write_ahead_bytes_max;
     database.paranoid_checks = true;
     database.max_bgerror_resume_count = 0;  // a disk that failed is not tried again
+#if ROCKSDB_MAJOR < 10
     // No start reads that file, and options must also change on a full disk (let_writes_wait).
     database.fail_if_options_file_error = false;
+#endif
     database.file_checksum_gen_factory = file_checksums();
 
     // A file that is written out in one go at its end holds up the next commit, which waits for the
