@@ -19,6 +19,9 @@ set(KEYLEDGER_CORE_OPTIONS "" CACHE STRING
 set(KEYLEDGER_TEST_OPTIONS "" CACHE STRING "More options for the compiler in the code of tests")
 set(KEYLEDGER_TOOLS_OPTIONS "" CACHE STRING
     "More options for the compiler in tools, where no time is spent but its own")
+set(KEYLEDGER_COLD_OPTIONS "" CACHE STRING
+    "More options for the compiler in the files that tools/hot_files.txt leaves out")
+option(KEYLEDGER_FOLDER_BATCHES "Compile one batch for each folder of the program" OFF)
 
 include(tools/standard_library.cmake)
 
@@ -96,24 +99,7 @@ function(instrument_for_fuzzers)
     endforeach()
 endfunction()
 
-# The files of a target are compiled as one batch (CMAKE_UNITY_BUILD). Most of a file's time goes into
-# headers and templates, which a batch pays for once. So each further library costs up to ten seconds a build.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
-
-# For a target on which GCC would need about 3 GiB of memory.
-function(compile_in_halves target)
-    if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-        get_target_property(sources ${target} SOURCES)
-        list(LENGTH sources count)
-        math(EXPR half "(${count} + 1) / 2")
-        set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE ${half})
-    endif()
-endfunction()
-
-# Takes files out of the batches.
-function(compile_alone)
-    set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-endfunction()
+include(tools/batches.cmake)
 
 # What lower layers need from tools/, which they don't name themselves.
 set(KEYLEDGER_GO ${PROJECT_SOURCE_DIR}/tools/run-go CACHE FILEPATH "The Go for the Raft engine")

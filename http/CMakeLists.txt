@@ -198,6 +198,7 @@ target_link_libraries(passed_schema PUBLIC CapnProto::capnp)
 # The description of all routes is written as YAML and served as JSON.
 add_executable(openapi_to_json openapi_to_json.cpp)
 target_link_libraries(openapi_to_json PRIVATE project_options PkgConfig::yaml)
+target_compile_options(openapi_to_json PRIVATE ${KEYLEDGER_COLD_OPTIONS})
 set(openapi_source ${PROJECT_BINARY_DIR}/generated/http/openapi.cpp)
 add_custom_command(
     OUTPUT ${openapi_source}
@@ -351,7 +352,8 @@ add_library(http STATIC
     verify/portal_sessions.cpp
     verify/receipt_keys.cpp
     verify_batch.cpp)
-compile_in_halves(http)
 target_link_libraries(http
     PUBLIC replication http_console http_jobs
     PRIVATE prometheus-cpp::core spdlog::spdlog)
+
+cut_into_batches(http_documents http_jobs http)

@@ -209,12 +209,12 @@ add_library(ledger STATIC
     stored/personal.cpp
     stored/removed_event.cpp
     base/periodic_thread.cpp)
-compile_in_halves(ledger)
 compile_alone(base/openssl_random.cpp base/sha256.cpp)  # want OpenSSL without its warnings
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers absl::inlined_vector
     PRIVATE event_schema RocksDB::rocksdb-shared OpenSSL::Crypto ZLIB::ZLIB
         PkgConfig::sodium PkgConfig::utf8proc simdjson::simdjson absl::time)
+cut_into_batches(ledger)
 
 # Runs in every build, and changes the header only where there is another commit.
 set(version_header ${PROJECT_BINARY_DIR}/generated/ledger/base/version_stamp.hpp)

@@ -134,3 +134,4 @@ add_library(projections STATIC
     integrity/backup_check.cpp
     history/edge_holdings.cpp)
 target_link_libraries(projections PUBLIC ledger)
+cut_into_batches(projections)

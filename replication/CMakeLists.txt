@@ -146,3 +146,5 @@ add_library(replication STATIC
 target_link_libraries(replication
     PUBLIC projections boost_net edge_protocol net
     PRIVATE entry_schema raft_engine spdlog::spdlog)
+
+cut_into_batches(edge_protocol peer_format net replication)

@@ -86,15 +86,25 @@ build() {
     (cd "$root" && cmake --build --preset "$preset" --target "$target" --parallel "$jobs")
 }
 
-# Builds the program. Says nothing where nobody watches, but if it fails.
+# Reads Ninja's output, and says every so many seconds how far it is. Ninja itself is silent while a batch compiles,
+# which takes minutes.
+show_progress() {
+    local line steps="no step" began=$SECONDS said=$SECONDS
+    while IFS= read -r -t 1 line || [ $? -gt 128 ]; do
+        if [[ $line =~ ^\[([0-9]+)/([0-9]+)\] ]]; then steps="${BASH_REMATCH[1]} of ${BASH_REMATCH[2]} steps"; fi
+        if ((SECONDS - said < $1)); then continue; fi
+        said=$SECONDS
+        say "$(printf 'Building: %s done after %d:%02d' "$steps" $(((said - began) / 60)) $(((said - began) % 60)))"
+    done
+}
+
+# Builds the program. Shows the compiler's output only if it fails.
 make_program() {
     local folder=$root/build/release log=$root/build/release/program-build.log
     mkdir -p "$folder"
     use_toolchain || return
     if [ ! -x "$folder/keyledger" ]; then say "Building keyledger; the first time takes a few minutes."; fi
-    if [ -t 2 ]; then
-        make_release >&2
-    elif ! make_release >"$log" 2>&1; then
+    if ! (set -o pipefail && unset NINJA_STATUS && make_release 2>&1 | tee "$log" | show_progress 20); then
         cat "$log" >&2
         say "$(basename "$0"): the build failed; see the output above"
         return 1

@@ -17,6 +17,7 @@ else()
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS text_loaders.txt)
     add_executable(pack_console pack_console.cpp)
     target_link_libraries(pack_console PRIVATE project_options PkgConfig::sodium ${ZOPFLI})
+    target_compile_options(pack_console PRIVATE ${KEYLEDGER_COLD_OPTIONS})
     add_library(http_console STATIC compression.cpp page.cpp)
 
     set(esbuild ${CMAKE_COMMAND} -E env NODE_PATH=${KEYLEDGER_NODE_PATH} ${ESBUILD}

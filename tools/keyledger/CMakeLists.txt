@@ -301,9 +301,13 @@ add_library(tools_commands STATIC
 target_link_libraries(tools_commands PUBLIC tools_base tools_server http_jobs
     PRIVATE http_transport PkgConfig::sodium spdlog::spdlog)
 
+cut_into_batches(tools_base tools_server tools_commands)
+
 add_executable(keyledger main.cpp)
 # The linker keeps the first copy of a template. Checks must not run one from a less optimized library.
-foreach(library ledger projections http_transport http_documents replication http)
+get_property(hot_objects GLOBAL PROPERTY HOT_OBJECTS)
+target_link_libraries(keyledger PRIVATE ${hot_objects})
+foreach(library boost_net http_messages http_transport)
     target_link_libraries(keyledger PRIVATE $<TARGET_OBJECTS:${library}>)
 endforeach()
 target_link_libraries(keyledger PRIVATE tools_commands)
