@@ -10,7 +10,7 @@ WORKDIR /src
 # Debian's packages, GCC and CMake come first, so that a change to the sources doesn't install them again.
 COPY tools/common.sh tools/conda-tools tools/install-packages tools/
 COPY tools/packages/build.txt tools/packages/package.txt tools/packages/rattler*.txt \
-    tools/packages/gcc-*-conda.txt tools/packages/cmake-conda.txt tools/packages/
+    tools/packages/gcc-*-conda.* tools/packages/cmake-conda.* tools/packages/
 RUN tools/install-packages build package && bash -c 'source tools/common.sh && use_toolchain' \
     && apt-get clean && rm -rf ~/.cache
 COPY . .

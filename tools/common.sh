@@ -25,7 +25,6 @@ at_least() { printf '%s\n' "$1" "$2" | sort --check=quiet --version-sort; }
 # Puts a GCC and a CMake that are new enough first in PATH. Each is fetched into build/ only if PATH has none.
 use_toolchain() {
     local name
-    if [ "${SKIP_PACKAGES:-}" = 1 ]; then return 0; fi
     for name in g++ gcc c++ cc; do
         if at_least "$gcc_needed" "$("$name" -dumpversion 2>/dev/null)"; then continue; fi
         fetch_gcc "$(uname -m)" || return

@@ -56,9 +56,9 @@ def debians(program):
 
 @functools.cache
 def oldest(program):
-    """The oldest Go or Node that the libraries support. SKIP_PACKAGES=1 may leave the PATH's."""
+    """The oldest Go or Node that the libraries support."""
     run(ROOT / "tools" / "conda-tools", f"oldest-{program}")
-    return shutil.which(program, path=ROOT / "build" / f"oldest-{program}" / "bin") or program
+    return str(ROOT / "build" / f"oldest-{program}" / "bin" / program)
 
 
 def code_blocks(readme, language):
