@@ -9,7 +9,7 @@ SUITES = {
     "full": "also lint, unit tests under ASan, fuzzers, simulations, crashes, released ledgers, "
     "the browser, the site and the client libraries; fixed seeds and short budgets",
     "long": "the same with a random seed and long budgets, and TSan, servers under ASan, the "
-    "last release, the static analyzer, and tests that need large downloads",
+    "last release, Debian 13, the static analyzer, and tests that need large downloads",
 }
 # Most tests wait more than they compute, so compilers run beside them and take the spare time.
 # A check never does: it would get so little time that its limit would end it.
@@ -17,6 +17,7 @@ BACKGROUND = 10
 SETUP_MINUTES_MAX = 240
 BROWSER_TESTS = "tests/console/browser_tests"
 CONSOLE_UNIT_TESTS = "tests/console/unit_tests"
+DEBIAN_13 = "tests/packages/debian13"
 
 
 def setup(name: str, description: str, command: str, *needs: str) -> Step:
@@ -83,7 +84,7 @@ def setup_steps(suite: str) -> list[Step]:
     """One step installs all packages, because two runs of apt would collide."""
     sets = "build black-box"
     sets += " test lint client-typescript" if suite != "quick" else ""
-    sets += " clients witnesses" if suite == "long" else ""
+    sets += " clients witnesses debian13" if suite == "long" else ""
     return [
         setup("packages", "installs Debian's packages", f"tools/install-packages {sets}"),
         in_lane("builds", build("release", "builds the program", "make_release")),
@@ -171,6 +172,8 @@ def long_steps() -> list[Step]:
             black_box(f"storm-tsan-{part}", "one fleet under TSan", "tsan", f"storm -k {name}")
             for part, name in enumerate(("Storm", "SecondFleet", "ThirdFleet"), 1)
         ),
+        build("debian13", "runs tools/serve in a new Debian 13", f"{DEBIAN_13} new copy serve"),
+        Step("debian13", "tools/test in that system", f"{DEBIAN_13} test", ("build-debian13",)),
         analyzer("core", "ledger projections replication"),
         analyzer("http", "http"),
         analyzer("tools", "tools", "tools/*.?pp"),
