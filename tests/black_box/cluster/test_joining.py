@@ -1,5 +1,6 @@
 """A node that joins: whom it believes, by the certificates of docs/operate/cluster.md; what it has then."""
 
+import concurrent.futures
 import contextlib
 import http.client
 import pathlib
@@ -16,7 +17,7 @@ import unittest
 from harness.budget import budget
 from harness.cases import usage_counts
 from harness.certificates import Certificates
-from harness.cluster import Cluster, Node, quick_election
+from harness.cluster import Cluster, HostedCluster, Node, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.program import START_SECONDS, STOP_SECONDS, Server, eventually, free_port, run_program
 from harness.stand_in import StandInCase
@@ -89,11 +90,30 @@ class Joining(unittest.TestCase):
         second.arguments += ["--join", f"http://{first.host}:{first.port}",
                              "--join-token-file", token_file]
         for _ in range(2):
+            since = second.log_size()
             self.assertEqual(second.spawn(second.address).wait(STOP_SECONDS), ERROR)
-            self.assertIn("without --peer-listen", second.log_tail())
+            self.assertIn("without --peer-listen", second.log_tail(since))
             root = first.client(first.root_token)
             self.assertEqual(len(root.get("/v1/cluster").json["nodes"]), 1)
             self.assertEqual(list(second.data.iterdir()), [])
+
+    def test_a_learner_is_not_listed_once_the_ledger_has_its_removal(self) -> None:
+        """Raft drops it a sync later, and may even add it only after the removal was confirmed."""
+        (node,) = self.enterContext(contextlib.closing(HostedCluster(voters=1))).nodes
+        root = node.root()
+        absent = f"127.0.0.1:{free_port()}"
+        learner = {"id": "7", "peer": absent, "api": f"http://{absent}", "edge": False}
+        self.assertEqual(root.post("/v1/cluster/nodes", learner).status, 201)
+        eventually(lambda: "learner_added node=7" in node.log_tail(), 10, "a learner")
+        node.host_below.slow_disk(1)
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            removal = pool.submit(node.root().delete, "/v1/cluster/nodes/7")
+            events = "/v1/events?type=NodeRemoved"
+            eventually(lambda: root.get(events).json["items"], 20, "the removal in the ledger")
+            status = node.status()
+            node.host_below.heal()
+        self.assertEqual([one["id"] for one in status["nodes"]], [status["self"]])
+        self.assertEqual(removal.result().status, 200)
 
     def test_an_empty_directory_of_a_node_is_told_to_join_and_not_to_begin_another_ledger(self):
         node = Node()
