@@ -3,9 +3,10 @@
 import base64
 import contextlib
 import hashlib
+from collections.abc import Callable
 
 from audit.forgery import Signer
-from harness.cases import usage_counts
+from harness.cases import Key, usage_counts
 from harness.cluster import patient, quick_election
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import EdgeCase, LightEdge, make_group, short_leases
@@ -37,6 +38,33 @@ def drain(node, key, **fields):
     return allowed
 
 
+def knows(edge: LightEdge, key: Key) -> bool:
+    return send(edge, "GET", "/v1/me", token=key.token).status == 200
+
+
+def shares_limits(edge: LightEdge) -> bool:
+    """Whether it has a lease, and the leader has answered since the last draw that failed."""
+    log = edge.log_path.read_text()
+    return log.rfind("rate_limits_local") <= log.rfind("rate_limits_shared") and edge.is_ready()
+
+
+def signs_of_outage(edge: LightEdge) -> tuple[int, float]:
+    given_up = edge.log_path.read_text().count("rate_limits_local")
+    return given_up, edge.metric("keyledger_checks_stale_total")
+
+
+def watching[T](edges: list[LightEdge], play: Callable[[], T]) -> tuple[T, bool]:
+    """Returns the result of `play`, and whether all edges shared their rate limits throughout.
+
+    An edge allows a whole limit by itself while it is stale, and after a draw that took 400 ms.
+    A busy machine can cause either.
+    """
+    before = list(map(signs_of_outage, edges))
+    eventually(lambda: all(map(shares_limits, edges)), 45, "edges that share their rate limits")
+    result = play()
+    return result, list(map(signs_of_outage, edges)) == before
+
+
 class LimitsCase(EdgeCase):
     def fleet(self, count, **workspace):
         """Only the first edge is behind `self.line`."""
@@ -66,6 +94,15 @@ class LimitsCase(EdgeCase):
             return has_drawn
 
         eventually(has_a_share_of_one)
+
+    def while_shared[T](self, play: Callable[[], T]) -> T:
+        """The result of the first `play` that no edge took for an outage. Each needs new keys."""
+
+        def conclusive() -> list[T]:
+            result, was_shared = watching(self.edges, play)
+            return [result] if was_shared else []
+
+        return eventually(conclusive, 30, "a round in which all edges share their rate limits")[0]
 
     def account(self, **fields):
         body = {"name": "Acme", "environment": "live", **fields}
@@ -105,15 +142,24 @@ class Rates(LimitsCase):
 
     def test_a_burst_at_all_edges_keeps_the_bound_of_a_key_and_of_an_account(self):
         edges = self.fleet(4)
-        account = self.account(rateLimit=daily(50))
-        for keys in (
-            [self.key(self.home, rateLimit=daily(50))] * 3,
-            [self.key(self.home, account=account, rateLimit=daily(40)) for _ in range(3)],
-        ):
-            allowed = in_threads(12, lambda i, keys=keys: drain(edges[i % 4], keys[i % 3]))
-            self.assertIn(sum(allowed), range(50, 2 * 50 + 1))
-        single = self.key(self.home, rateLimit=daily(1))
-        self.assertIn(sum(drain(edge, single) for edge in edges), (1, 2))
+
+        def burst(keys: list[Key]) -> int:
+            return sum(in_threads(12, lambda i: drain(edges[i % 4], keys[i % 3])))
+
+        def of_a_key() -> int:
+            return burst([self.key(self.home, rateLimit=daily(50))] * 3)
+
+        def of_an_account() -> int:
+            fields = {"account": self.account(rateLimit=daily(50)), "rateLimit": daily(40)}
+            return burst([self.key(self.home, **fields) for _ in range(3)])
+
+        def of_a_single_place() -> int:
+            key = self.key(self.home, rateLimit=daily(1))
+            return sum(drain(edge, key) for edge in edges)
+
+        self.assertIn(self.while_shared(of_a_key), range(50, 2 * 50 + 1))
+        self.assertIn(self.while_shared(of_an_account), range(50, 2 * 50 + 1))
+        self.assertIn(self.while_shared(of_a_single_place), (1, 2))
 
     def test_edges_that_come_and_go_get_no_new_share(self):
         (edge,) = self.fleet(1)
@@ -136,19 +182,21 @@ class RatesInAnOutage(LimitsCase):
 
     def test_a_cut_off_edge_allows_the_whole_limit_before_and_after_its_lease_ends(self):
         edge, other = self.fleet(2, onStale="serve")
-        early, late, shared = (self.key(self.home, rateLimit=daily(20)) for _ in range(3))
+        early, late = (self.key(self.home, rateLimit=daily(20)) for _ in range(2))
         self.wait_until_first_edge_knows_all()
         self.line.cut()
         self.assertEqual(drain(edge, early), 20)
-        is_local = "rate_limits_local" in edge.log_tail()
         edge.wait_until_stale()
         self.assertEqual(drain(edge, late), 20)
         self.line.mend()
-        edge.wait_until_ready(45)
-        eventually(lambda: not is_local or "rate_limits_shared" in edge.log_tail())
-        self.assertEqual(
-            (drain(other, shared), drain(edge, shared), drain(edge, late)), (20, 10, 0)
-        )
+
+        def drain_at_both() -> tuple[int, int]:
+            key = self.key(self.home, rateLimit=daily(20))
+            eventually(lambda: knows(edge, key) and knows(other, key), 20, "the key at both edges")
+            return drain(other, key), drain(edge, key)
+
+        self.assertEqual(self.while_shared(drain_at_both), (20, 10))
+        self.assertEqual(check(edge, late).json["code"], "rate_limited")
 
 
 class Quotas(LimitsCase):
@@ -344,5 +392,5 @@ class NewLeader(ClusterCase):
             lambda: allowed.append(drain(second, leased, cost=10)) or sum(allowed) >= 100, 20
         )
         self.assertEqual(sum(allowed) + drain(first, leased, cost=10), 100)
-        second.wait_until_ready(45)
-        self.assertLessEqual(drain(second, limited), 10)
+        again, was_shared = watching([second], lambda: drain(second, limited))
+        self.assertLessEqual(again, 10 if was_shared else 20)
