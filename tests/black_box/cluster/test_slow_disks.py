@@ -5,6 +5,7 @@ import concurrent.futures
 import contextlib
 import dataclasses
 import os
+import pathlib
 import secrets
 import tempfile
 import threading
@@ -26,7 +27,7 @@ from harness.cluster import (
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import LightEdge, make_group
 from harness.metrics import metric
-from harness.program import Server, eventually, within
+from harness.program import HarnessError, Server, eventually, within
 
 ALL_DELAYS = (0.05, 0.3, 0.7, 1, 2, 5)
 PAUSE_SECONDS = 0.2
@@ -61,11 +62,33 @@ def repeating(*actions: Callable[[], object], pause: float = PAUSE_SECONDS) -> I
             loop.result()
 
 
-class MachineWatch:
-    """Notices when the machine's own disk or processors stall, which slows all voters at once."""
+def raft_thread(node: Node) -> pathlib.Path:
+    """The folder in /proc of the thread that sends and receives heartbeats."""
+    for name in pathlib.Path(f"/proc/{node.child.process.pid}/task").glob("*/comm"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # a thread has just ended
+            if name.read_text() == "ledger\n":
+                return name.parent
+    raise HarnessError(f"{node.address} has no thread named ledger")
 
-    def __init__(self, election_seconds: float) -> None:
+
+def seconds_without_core(thread: pathlib.Path) -> float:
+    """For how long it was ready to run and didn't. A wait for a disk or a lock doesn't count."""
+    return int((thread / "schedstat").read_text().split()[1]) / 1e9
+
+
+class MachineWatch:
+    """Notices when the machine's own disk or processors stall, or a voter gets no core.
+
+    A voter's Raft thread has more work and a lower priority than this one, so it can starve alone.
+    """
+
+    def __init__(self, election_seconds: float, nodes: list[Node]) -> None:
         self.longest_gap = PAUSE_SECONDS + election_seconds / 2
+        self.threads = list(map(raft_thread, nodes))
+        # The readings of the last election timeout, or a little less.
+        readings = int(election_seconds / PAUSE_SECONDS) + 1
+        self.waits = collections.deque([list(map(seconds_without_core, self.threads))], readings)
+        self.longest_wait = 0.7 * election_seconds
         self.last, self.has_stalled = time.monotonic(), False
 
     def sync(self) -> None:
@@ -74,6 +97,9 @@ class MachineWatch:
             os.fdatasync(file.fileno())
         before, self.last = self.last, time.monotonic()
         self.has_stalled |= self.last - before > self.longest_gap
+        self.waits.append(list(map(seconds_without_core, self.threads)))
+        for oldest, newest in zip(self.waits[0], self.waits[-1], strict=True):
+            self.has_stalled |= newest - oldest > self.longest_wait
 
 
 def code_at(server: Server, key: Key) -> str:
@@ -180,7 +206,7 @@ class SlowDiskCase(HostedCase):
             slow_first = sorted(self.cluster.nodes, key=lambda node: node is not slow)
             with contextlib.closing(LightEdge(slow_first, self.group)) as edge:
                 edge.start()
-                machine = MachineWatch(QUICK_SECONDS)
+                machine = MachineWatch(QUICK_SECONDS, self.cluster.nodes)
                 with repeating(machine.sync):
                     wrong = self.wrong_answers(slow, delay, edge)
                 edge.stop()
@@ -314,7 +340,7 @@ class ChecksWithoutLimits(HostedCase):
         self, name: str, fault: Callable[[Node], None], where: slice, imports: bool = False
     ) -> None:
         def is_conclusive() -> bool:
-            machine = MachineWatch(self.election_seconds)
+            machine = MachineWatch(self.election_seconds, self.cluster.nodes)
             with repeating(machine.sync):
                 tallies, terms = self.run_round(fault, where, imports)
             worst = max(tallies, key=lambda one: (one.refused / one.sent, one.slowest_seconds))
