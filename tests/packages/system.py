@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import tempfile
 import time
+import unittest
 from collections.abc import Callable
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -16,6 +17,11 @@ ROOT = HERE.parents[1]
 PACKAGES = pathlib.Path(os.environ["KEYLEDGER_PACKAGES"])
 ROOTS = pathlib.Path(os.environ["KEYLEDGER_ROOTS"])
 VERSION = os.environ["KEYLEDGER_VERSION"]
+# A deb is for the release that it was made on, and these tests run on Debian 12.
+DEB_13 = os.environ.get("KEYLEDGER_DEB_13", "")
+needs_deb_13 = unittest.skipUnless(
+    DEB_13, "KEYLEDGER_DEB_13 names no deb that was made on Debian 13"
+)
 
 SYSTEMD = ("/lib/systemd/systemd", "--show-status=no", "systemd.unified_cgroup_hierarchy=1")
 IDLE = ("/usr/bin/tail", "-f", "/dev/null")
@@ -78,6 +84,10 @@ class System:
         place = self.root / to.lstrip("/")
         place.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file, place)
+
+    def install_deb(self, deb: pathlib.Path) -> str:
+        self.add(deb, "/root/keyledger.deb")
+        return self.apt("install", "/root/keyledger.deb")
 
     def install_archive(self) -> None:
         """The tar.gz, as INSTALL.txt says."""

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 import pathlib
+import re
 import subprocess
 import unittest
 
-from system import CALENDAR_QUOTA, HERE, IDLE, ROOT, SYSTEMD, VERSION, System, package
+from system import CALENDAR_QUOTA, DEB_13, HERE, IDLE, ROOT, SYSTEMD, System, needs_deb_13, package
 
 RELEASED = os.environ.get("KEYLEDGER_RELEASED")
 WITH_ROOT_KEY = "export KEYLEDGER_TOKEN=$(cat root.key);"
@@ -25,17 +26,18 @@ def newer(deb: pathlib.Path, place: pathlib.Path) -> pathlib.Path:
     unpacked, built = place / "newer", place / "newer.deb"
     subprocess.run(["dpkg-deb", "--raw-extract", deb, unpacked], check=True)
     control = unpacked / "DEBIAN/control"
-    control.write_text(control.read_text().replace(f"Version: {VERSION}", f"Version: {VERSION}.1"))
+    control.write_text(re.sub(r"(?m)^Version: [^~\n]*", r"\g<0>.1", control.read_text()))
     subprocess.run(["dpkg-deb", "--root-owner-group", "--build", unpacked, built], check=True)
     return built
 
 
 class DebianPackage(unittest.TestCase):
+    release, deb = "debian-12", package("~*.deb")
+
     def setUp(self) -> None:
-        self.system = System("debian-12")
+        self.system = System(self.release)
         self.addCleanup(self.system.close)
-        self.system.add(package("~*.deb"), "/root/keyledger.deb")
-        self.said = self.system.apt("install", "/root/keyledger.deb")
+        self.said = self.system.install_deb(self.deb)
 
     def test_its_page_in_the_manual(self) -> None:
         self.system.start(IDLE)
@@ -95,7 +97,7 @@ class DebianPackage(unittest.TestCase):
         system.run_when_served(create_key("second"))
         system.run("echo 'stop_delay = \"1s\"' >>/etc/keyledger/keyledger.toml")
         before = system.run("systemctl show --property MainPID keyledger")
-        system.add(newer(package("~*.deb"), system.place), "/root/newer.deb")
+        system.add(newer(self.deb, system.place), "/root/newer.deb")
         system.run("dpkg --install newer.deb")
         self.assertNotEqual(system.run("systemctl show --property MainPID keyledger"), before)
         self.assertEqual(system.state_of("keyledger"), "enabled")
@@ -113,6 +115,8 @@ class DebianPackage(unittest.TestCase):
 
     @unittest.skipUnless(RELEASED, "KEYLEDGER_RELEASED names no program of the first release")
     def test_after_an_installation_by_hand(self) -> None:
+        if self.release != "debian-12":
+            self.skipTest("the first release was built only for Debian 12")
         system = self.system
         system.apt("purge", "keyledger")  # its libraries stay
         system.add(pathlib.Path(RELEASED or ""), "/usr/local/bin/keyledger")
@@ -147,6 +151,11 @@ class DebianPackage(unittest.TestCase):
         system.run_when_served("keyledger verify --file old.key")
         system.run(create_key("new"))
         self.assertEqual(system.state_of("keyledger"), "enabled")
+
+
+@needs_deb_13
+class OnDebian13(DebianPackage):
+    release, deb = "debian-13-apt", pathlib.Path(DEB_13)
 
 
 if __name__ == "__main__":
