@@ -1,5 +1,8 @@
 """tools/release, in a temporary repository, and the workflows."""
 
+import hashlib
+import http.server
+import itertools
 import json
 import os
 import pathlib
@@ -8,7 +11,9 @@ import shutil
 import subprocess
 import tarfile
 import tempfile
+import threading
 import unittest
+import urllib.parse
 import zipfile
 
 from clients.client_driver import INSTALL_SECONDS, run
@@ -27,18 +32,40 @@ COPIED = (
 # This replaces tools/package, which compiles for minutes and has its tests in tests/packages.
 PACKAGE = r"""#!/bin/sh -e
 version=$(sed -n 's/^project(keyledger VERSION \([^ ]*\).*/\1/p' CMakeLists.txt)
+system=deb12 architecture=amd64 machine=x86_64
 eval "$DURING_BUILD"
+deb=keyledger_$version~${system}_$architecture
+case $1 in
+    all) rm -rf build/package
+        set -- "$deb.deb" "keyledger-$version-image.tar" "keyledger-$version-linux-$machine.tar.gz"
+        ;;
+    deb) rm -rf build/package; set -- "$deb.deb" ;;
+    bom) set -- "$deb.cdx.json" ;;
+esac
 mkdir -p build/package
-git rev-parse HEAD | (cd build/package && tee "keyledger-$version-image.tar" \
-    "keyledger_$version~deb12_$(dpkg --print-architecture).deb" \
-    "keyledger-$version-linux-$(uname -m).tar.gz")
+git rev-parse HEAD | (cd build/package && tee "$@")
 """
 ISOLATED = {"GIT_CONFIG_GLOBAL": "/dev/null", "GIT_CONFIG_NOSYSTEM": "1", "SKIP_PACKAGES": "1"}
 VERSION = "1.100.0"
 TAGS = [f"tools/clients/go/v{VERSION}", f"v{VERSION}"]
+TOKEN = "the-workflow-token"
+# The files of each job of the release workflow.
+SHARED = ("chart.tgz", "py3-none-any.whl", "npm.tgz", "goproxy.tar.gz")
+BUILDS = {
+    f"{system}_{architecture}": [
+        *(f"keyledger_{VERSION}-{system}_{architecture}.{kind}" for kind in ("deb", "cdx.json")),
+        *(
+            f"keyledger-{VERSION}-{ending}"
+            for ending in (*SHARED, f"linux-{machine}.tar.gz", f"{architecture}-image.tar")
+            if system == "deb12"
+        ),
+    ]
+    for system in ("deb12", "deb13")
+    for architecture, machine in (("amd64", "x86_64"), ("arm64", "aarch64"))
+}
 
 
-class Release(unittest.TestCase):
+class CloneCase(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(" release")))
         self.dist = self.root / "build/dist" / VERSION
@@ -65,15 +92,19 @@ class Release(unittest.TestCase):
     def state(self):
         return self.git("show-ref", "--head"), self.git("status", "--porcelain")
 
-    def release(self, version=VERSION, status=0, during_build=""):
-        script, environment = self.root / "tools/release", ISOLATED | {"DURING_BUILD": during_build}
+    def release(self, version=VERSION, status=0, during_build="", options=(), variables=None):
+        script = self.root / "tools/release"
+        environment = ISOLATED | {"DURING_BUILD": during_build} | (variables or {})
         result = run_program(
-            version, binary=script, environment=environment, timeout=INSTALL_SECONDS
+            *options, version, binary=script, environment=environment, timeout=INSTALL_SECONDS
         )
         self.assertEqual(result.returncode, status, result.stderr)
         self.assertNotIn("Traceback", result.stderr)
+        self.assertNotIn(TOKEN, result.stdout + result.stderr)
         return result.stderr
 
+
+class Release(CloneCase):
     def refused(self, cause, version=VERSION, status=1):
         before = self.state()
         self.assertIn(cause, self.release(version, status))
@@ -84,7 +115,7 @@ class Release(unittest.TestCase):
             return archive.extractfile(name).read().decode()
 
     def check_packages(self):
-        self.assertEqual(run("sha256sum", "-c", "SHA256SUMS", cwd=self.dist).count(": OK"), 7)
+        self.assertEqual(run("sha256sum", "-c", "SHA256SUMS", cwd=self.dist).count(": OK"), 8)
         (image,) = self.dist.glob("*-image.tar")
         self.assertEqual(image.read_text(), self.git("rev-parse", "HEAD"))
         chart = self.packed("chart.tgz", "keyledger/Chart.yaml")
@@ -164,6 +195,260 @@ class Release(unittest.TestCase):
     def test_a_rejected_commit_leaves_no_change(self):
         self.script(".git/hooks/pre-commit", "#!/bin/sh\nexit 1\n")
         self.refused("git commit")
+
+
+class GitHub(http.server.HTTPServer):
+    """The releases of one repository, as GitHub's REST API describes them."""
+
+    def __init__(self, commit):
+        super().__init__(("127.0.0.1", 0), GitHubRequest)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.tags = {TAGS[1]: commit}
+        self.releases, self.assets, self.contents = {}, {}, {}
+        self.ids = itertools.count(1)
+        self.writes = []
+        self.faults = {}  # by the number of the write, from 1
+        self.has_digests = True
+
+    def add_release(self, **fields):
+        number = next(self.ids)
+        upload_url = f"{self.url}/uploads/{number}{{?name,label}}"
+        usual = {"id": number, "draft": False, "upload_url": upload_url, "html_url": self.url}
+        self.releases[number] = usual | fields
+        return self.releases[number]
+
+    def add_asset(self, release, name, content, state="uploaded"):
+        number = next(self.ids)
+        digest = f"sha256:{hashlib.sha256(content).hexdigest()}" if self.has_digests else None
+        url = f"{self.url}/repos/acme/keys/releases/assets/{number}"
+        asset = {"id": number, "name": name, "state": state, "digest": digest, "url": url}
+        self.assets[number], self.contents[number] = asset | {"release": release}, content
+        return asset
+
+    def assets_of(self, release):
+        return [asset for asset in self.assets.values() if asset["release"] == release]
+
+    def downloads(self):
+        """What a visitor can get."""
+        public = [number for number, release in self.releases.items() if not release["draft"]]
+        return {a["name"]: self.contents[a["id"]] for r in public for a in self.assets_of(r)}
+
+    def route(self, method, url, headers, body, fault):
+        query = dict(urllib.parse.parse_qsl(url.query))
+        path = url.path.removeprefix("/repos/acme/keys").split("/")[1:]
+        if path[0] == "storage":
+            return (400, {}) if "Authorization" in headers else (200, self.contents[int(path[1])])
+        if headers["Authorization"] != f"Bearer {TOKEN}":
+            return 401, {"message": "Bad credentials"}
+        size = min(int(query.get("per_page", 30)), 100)
+        end = int(query.get("page", 1)) * size
+        match method, *path:
+            case "GET", "commits", "tags", tag:
+                return (200, {"sha": self.tags[tag]}) if tag in self.tags else (422, {})
+            case "GET", "releases":
+                return 200, list(self.releases.values())[end - size : end]
+            case "POST", "releases":
+                return 201, self.add_release(**json.loads(body))
+            case "PATCH", "releases", number:
+                self.releases[int(number)] |= {"tag_name": "untagged"} | json.loads(body)
+                return 200, self.releases[int(number)]
+            case "GET", "releases", number, "assets":
+                return 200, self.assets_of(int(number))[end - size : end]
+            case "GET", "releases", "assets", number:
+                if headers["Accept"] == "application/octet-stream":
+                    return 302, f"{self.url}/storage/{number}"
+                return 200, self.assets[int(number)]
+            case "DELETE", "releases", "assets", number:
+                del self.assets[int(number)]
+                return 204, b""
+            case "POST", "uploads", number:
+                name = re.sub(r"[^\w.+@-]", ".", query["name"])
+                if any(asset["name"] == name for asset in self.assets_of(int(number))):
+                    return 422, {"errors": [{"code": "already_exists"}]}
+                if fault == "upstream":
+                    self.add_asset(int(number), name, b"", "starter")
+                    return 502, {}
+                return 201, self.add_asset(
+                    int(number), name, body[::-1] if fault == "damage" else body
+                )
+        return 404, {"message": "Not Found"}
+
+
+class GitHubRequest(http.server.BaseHTTPRequestHandler):
+    def answer(self):
+        github, fault = self.server, None
+        body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
+        if self.command != "GET":
+            github.writes.append(f"{self.command} {self.path}")
+            fault = github.faults.get(len(github.writes))
+        status, answer = 503, {}
+        if fault != "refuse":
+            url = urllib.parse.urlsplit(self.path)
+            status, answer = github.route(self.command, url, self.headers, body, fault)
+        if fault == "lose answer":
+            return
+        self.send_response(status)
+        if status == 302:
+            self.send_header("Location", answer)
+        self.end_headers()
+        self.wfile.write(answer if isinstance(answer, bytes) else json.dumps(answer).encode())
+
+    do_GET = do_POST = do_PATCH = do_DELETE = answer
+
+    def log_message(self, *_):
+        pass
+
+
+class Publish(CloneCase):
+    NOTES = "New: [a](docs/a.md#b), [c](#d) and [e](https://example.com/f)."
+    WRITES = 19  # the draft, 17 files, and publishing
+
+    def setUp(self):
+        super().setUp()
+        self.commit(
+            "CHANGELOG.md", f"## Unreleased\n\n## {VERSION}\n\n{self.NOTES}\n\n## 0.1.0\nOld."
+        )
+        self.builds = self.root / "build/downloads"
+        for build, names in BUILDS.items():
+            (self.builds / build / VERSION).mkdir(parents=True)
+            for name in names:
+                self.rebuild(build, name, name)
+        self.new_github()
+
+    def new_github(self):
+        self.github = self.enterContext(GitHub(self.git("rev-parse", "HEAD").strip()))
+        thread = threading.Thread(target=self.github.serve_forever, args=(0.01,))
+        thread.start()
+        self.addCleanup(thread.join)
+        self.addCleanup(self.github.shutdown)
+
+    def rebuild(self, build, name, text):
+        """As if the build had made that file."""
+        folder = self.builds / build / VERSION
+        (folder / name).write_text(text)
+        run("sh", "-c", "sha256sum keyledger* >SHA256SUMS", cwd=folder)
+
+    def publish(self, status=0, token=TOKEN):
+        variables = {
+            "GITHUB_API_URL": self.github.url,
+            "GITHUB_SERVER_URL": "https://github.example",
+            "GITHUB_REPOSITORY": "acme/keys",
+            "GITHUB_TOKEN": token,
+            "no_proxy": "127.0.0.1",
+        }
+        options = ("--publish", self.builds)
+        return self.release(TAGS[1], status, options=options, variables=variables)
+
+    def refused(self, cause, **options):
+        before = list(self.github.writes)
+        self.assertIn(cause, self.publish(status=1, **options))
+        self.assertEqual(self.github.writes, before)
+
+    def check_downloads(self):
+        (release,) = (r for r in self.github.releases.values() if r["tag_name"] == TAGS[1])
+        self.assertFalse(release["draft"])
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for name, content in self.github.downloads().items():
+            (folder / name).write_bytes(content)
+        checked = run("sha256sum", "--check", "--strict", "SHA256SUMS", cwd=folder).splitlines()
+        names = set(itertools.chain(*BUILDS.values()))
+        self.assertCountEqual(checked, [f"{name}: OK" for name in names])
+        self.assertEqual(self.github.downloads().keys(), names | {"SHA256SUMS"})
+        return release
+
+    def test_the_jobs_of_the_workflow_make_one_release(self):
+        self.commit("CHANGELOG.md", f"## Unreleased\n\n{self.NOTES}\n\n## 0.1.0\nOld.")
+        shutil.rmtree(self.builds)
+        workflow = parse_yaml((ROOT / ".github/workflows/release.yml").read_text())
+        for job in workflow["jobs"]["packages"]["strategy"]["matrix"]["include"]:
+            system, architecture = f"deb{job['debian']}", job["architecture"]
+            machine = "aarch64" if job["runner"].endswith("-arm") else "x86_64"
+            host = f"system={system} architecture={architecture} machine={machine}"
+            self.release(during_build=host, options=job["options"].split())
+            shutil.copytree(self.dist.parent, self.builds / f"{system}_{architecture}")
+        self.new_github()
+        self.publish()
+        release = self.check_downloads()
+        tree = f"https://github.example/acme/keys/blob/v{VERSION}"
+        notes = self.NOTES.replace("(docs", f"({tree}/docs").replace("(#", f"({tree}/CHANGELOG.md#")
+        self.assertEqual(
+            (release["name"], release["body"], release["make_latest"]),
+            (f"keyledger {VERSION}", notes, "legacy"),
+        )
+
+    def test_a_failure_half_way_shows_nothing_and_a_rerun_finishes(self):
+        for write, fault, cause, writes_left in (
+            (1, "lose answer", "POST", self.WRITES - 1),
+            (9, "upstream", "got 502", self.WRITES - 8 + 1),
+            (9, "lose answer", "failed", self.WRITES - 9),
+            (9, "damage", "not stored these files as sent", 3),
+            (self.WRITES, "refuse", "got 503", 1),
+        ):
+            with self.subTest(write=write, fault=fault):
+                self.new_github()
+                self.github.faults[write] = fault
+                self.assertIn(cause, self.publish(status=1))
+                self.assertEqual([r["draft"] for r in self.github.releases.values()], [True])
+                before = len(self.github.writes)
+                self.publish()
+                self.check_downloads()
+                self.assertEqual(len(self.github.writes) - before, writes_left)
+
+    def test_without_digests_it_compares_the_downloads(self):
+        self.github.has_digests = False
+        self.github.faults[9] = "damage"
+        self.assertIn("not stored these files as sent", self.publish(status=1))
+        self.publish()
+        self.check_downloads()
+
+    def test_a_published_release_is_never_altered(self):
+        for number in range(120):  # so that it is on the second page
+            self.github.add_release(tag_name=f"v0.0.{number}")
+        self.github.faults[self.WRITES] = "lose answer"
+        self.publish(status=1)
+        self.publish()
+        self.assertEqual(len(self.github.writes), self.WRITES)
+        deb = BUILDS["deb13_arm64"][0]
+        self.rebuild("deb13_arm64", deb, "built again")
+        self.refused(f"already published, and stays as it is. It differs in: SHA256SUMS, {deb}")
+        self.check_downloads()
+
+    def test_a_damaged_or_missing_file_stops_it(self):
+        build, name = "deb12_arm64", BUILDS["deb12_arm64"][0]
+        folder = self.builds / build / VERSION
+        (folder / name).write_text("damaged")
+        self.refused(f"doesn't match its SHA256SUMS in: {name}\n")
+        (folder / name).unlink()
+        self.refused(f"doesn't match its SHA256SUMS in: {name}\n")
+        (folder / "SHA256SUMS").unlink()
+        self.refused("has no SHA256SUMS")
+        shutil.rmtree(folder.parent)
+        self.refused(f"no build has made keyledger-{VERSION}-arm64-image.tar, ")
+
+    def test_builds_that_disagree_or_make_other_files_stop_it(self):
+        chart = f"keyledger-{VERSION}-chart.tgz"
+        self.rebuild("deb12_arm64", chart, "other")
+        self.refused(f"two builds have made different files {chart}")
+        self.rebuild("deb12_arm64", chart, chart)
+        self.rebuild("deb13_amd64", "keyledger.key", "secret")
+        self.refused("no part of a release: keyledger.key")
+
+    def test_it_needs_its_token_its_tag_and_its_notes(self):
+        self.refused("needs the variable GITHUB_TOKEN", token="")
+        self.refused("Bad credentials", token="another")
+        self.github.tags[TAGS[1]] = "0" * 40
+        self.refused("is on another commit")
+        self.github.tags.clear()
+        self.refused("got 422")
+        self.commit("CHANGELOG.md", "## Unreleased\nNew.\n")
+        self.refused(f"says nothing about {VERSION}")
+
+    def test_it_leaves_alone_what_somebody_else_has_drafted(self):
+        draft = self.github.add_release(tag_name=TAGS[1], draft=True)
+        self.github.add_asset(draft["id"], "slides.pdf", b"%PDF")
+        self.refused("remove these files from the draft: slides.pdf")
+        self.github.add_release(tag_name=TAGS[1], draft=True)
+        self.refused("has 2 drafts")
 
 
 class Suffix(TreeCase):
@@ -256,6 +541,18 @@ class Workflows(unittest.TestCase):
         workflows = [ROOT / f".github/workflows/{name}.yml" for name in ("test", "release")]
         program = shutil.which(ROOT / "build/actionlint/bin/actionlint") or "actionlint"
         self.assertEqual(run(program, *workflows), "")
+
+    def test_only_the_job_that_publishes_can_write_and_it_waits_for_the_tests(self):
+        workflow = parse_yaml((ROOT / ".github/workflows/release.yml").read_text())
+        jobs = workflow["jobs"]
+        self.assertEqual(
+            {name: job.get("permissions", workflow["permissions"]) for name, job in jobs.items()},
+            {"packages": {"contents": "read"}, "publish": {"contents": "write"}},
+        )
+        self.assertEqual(jobs["publish"]["needs"], "packages")
+        self.assertIn({"run": "tools/test"}, jobs["packages"]["steps"])
+        for job in jobs.values():
+            self.assertFalse(job.keys() & {"if", "continue-on-error"})
 
     def test_every_check_of_the_full_suite_gets_a_job(self):
         workflow = parse_yaml((ROOT / ".github/workflows/test.yml").read_text())
