@@ -6,7 +6,7 @@ import pathlib
 import re
 import unittest
 
-from repository.pages import agrees, blocks_of
+from repository.pages import agrees, blocks_of  # type: ignore[import-not-found, unused-ignore]
 from system import DEB_13, IDLE, ROOT, System, needs_deb_13, package
 
 AS_USER = "cd /srv/user; HOME=$PWD setpriv --reuid=1000 --regid=1000 --clear-groups"
