@@ -135,7 +135,7 @@ class Release(CloneCase):
         for fault, cause in (
             ("exit 1", "tools/package all"),
             ("version=0.0.1", "has 0 files"),
-            ("git commit --allow-empty --message=Meanwhile", "changed during the build"),
+            ("[ $1 = bom ] || git commit --allow-empty -m Meanwhile", "changed during the build"),
         ):
             self.assertIn(cause, self.release(status=1, during_build=fault))
             self.assertEqual((self.git("tag"), list(self.dist.glob("SHA256SUMS"))), ("", []))
