@@ -66,6 +66,12 @@ class Toolchain(TreeCase):
         (self.root / "channel").write_text(f"cmake-99.0-h_0 {OTHER_SUM}\n")
         self.assert_refused("cmake-99.0-h_0 doesn't match")
 
+    def test_a_failed_renewal_leaves_the_old_toolchain(self) -> None:
+        self.use()
+        (self.root / LOCK).write_text(f"{PLATFORM} cmake 99.0 h_0 {OTHER_SUM}\n")
+        self.assertEqual(self.use().returncode, 1)
+        self.assertTrue((self.root / "build/cmake/commands/cmake").exists())
+
     def test_a_package_that_the_lock_lacks_is_refused(self) -> None:
         (self.root / "channel").write_text(f"cmake-99.0-h_0 {SUM}\nzlib-1-h_0 {SUM}\n")
         self.assert_refused("zlib-1-h_0 doesn't match")
