@@ -16,6 +16,7 @@ struct FailsToCopy {
     FailsToCopy(const FailsToCopy&) { throw std::bad_alloc(); }
     FailsToCopy(FailsToCopy&&) = default;
     FailsToCopy& operator=(const FailsToCopy&) = delete;
+    FailsToCopy& operator=(FailsToCopy&&) = delete;
     ~FailsToCopy() = default;
 };
 
