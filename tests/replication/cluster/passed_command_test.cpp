@@ -27,8 +27,8 @@ Passed passed(Passed command) {
     SeededRandom salts(1);
     const auto read = decode_passed(encode_passed(asked(std::move(command)), salts));
     REQUIRE(read);
-    REQUIRE(std::holds_alternative<Passed>(read->command));
-    return std::get<Passed>(read->command);
+    REQUIRE(holds_alternative<Passed>(read->command));
+    return get<Passed>(read->command);
 }
 
 }  // namespace
