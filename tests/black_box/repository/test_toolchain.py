@@ -66,10 +66,12 @@ class Toolchain(TreeCase):
         (self.root / "channel").write_text(f"cmake-99.0-h_0 {OTHER_SUM}\n")
         self.assert_refused("cmake-99.0-h_0 doesn't match")
 
-    def test_a_failed_renewal_leaves_the_old_toolchain(self) -> None:
+    def test_a_changed_lock_fetches_again_and_a_failure_keeps_the_old_files(self) -> None:
         self.use()
         (self.root / LOCK).write_text(f"{PLATFORM} cmake 99.0 h_0 {OTHER_SUM}\n")
-        self.assertEqual(self.use().returncode, 1)
+        result = self.use()
+        self.assertEqual((result.returncode, result.stdout), (1, ""))
+        self.assertIn("doesn't match", result.stderr)
         self.assertTrue((self.root / "build/cmake/commands/cmake").exists())
 
     def test_a_package_that_the_lock_lacks_is_refused(self) -> None:
@@ -85,11 +87,6 @@ class Toolchain(TreeCase):
         result = self.use()
         self.assertEqual(result.stdout, "cmake version 99.0\n")
         self.assertIn(f"no checksums for {PLATFORM}", result.stderr)
-
-    def test_a_changed_lock_replaces_what_was_fetched(self) -> None:
-        self.assertEqual(self.use().returncode, 0)
-        (self.root / LOCK).write_text(f"{PLATFORM} cmake 99.0 h_0 {OTHER_SUM}\n")
-        self.assert_refused("doesn't match")
 
     def test_the_real_locks_have_the_versions_that_their_lists_name(self) -> None:
         for name in ("cmake", "gcc-x86_64", "gcc-aarch64"):
