@@ -2,7 +2,7 @@
 // A variant for the two types that have dozens of alternatives: events and commands.
 //
 // std::variant nests one union in the next, so the functions that it compiles grow with the square
-// of their number: for these two, nearly half of all functions in this layer. This one keeps its
+// of their number: for these two, a third of all functions in this layer. This one keeps its
 // value in plain bytes. It has the part of std::variant's interface that we use, without `std::`.
 
 #include <algorithm>
