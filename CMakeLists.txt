@@ -21,6 +21,7 @@ set(KEYLEDGER_TOOLS_OPTIONS "" CACHE STRING
     "More options for the compiler in tools, where no time is spent but its own")
 set(KEYLEDGER_COLD_OPTIONS "" CACHE STRING
     "More options for the compiler in the files that tools/hot_files.txt leaves out")
+option(KEYLEDGER_FOLDER_BATCHES "Compile one batch for each folder of the program" OFF)
 
 include(tools/standard_library.cmake)
 

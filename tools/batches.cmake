@@ -45,14 +45,28 @@ function(batch_hot_files library)
     set_property(GLOBAL APPEND PROPERTY HOT_OBJECTS $<TARGET_OBJECTS:${library}_hot>)
 endfunction()
 
-# Gives KEYLEDGER_COLD_OPTIONS to all but the hot files of these libraries. Call it when they have all their settings.
-# A library that isn't named stays one batch, and is hot as a whole.
+function(batch_by_folder library)
+    set_target_properties(${library} PROPERTIES UNITY_BUILD_MODE GROUP)
+    get_target_property(sources ${library} SOURCES)
+    foreach(source IN LISTS sources)
+        if(IS_ABSOLUTE ${source})  # generated
+            continue()
+        endif()
+        cmake_path(GET source PARENT_PATH folder)
+        string(MAKE_C_IDENTIFIER "in_${folder}" group)
+        set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+    endforeach()
+endfunction()
+
+# Cuts libraries of the program as the preset asks. Call it when they have all their settings. A library that isn't
+# named stays one batch, and is hot as a whole.
 function(cut_into_batches)
-    if(NOT KEYLEDGER_COLD_OPTIONS)
-        return()
-    endif()
     foreach(library IN LISTS ARGN)
-        batch_hot_files(${library})
-        target_compile_options(${library} PRIVATE ${KEYLEDGER_COLD_OPTIONS})
+        if(KEYLEDGER_COLD_OPTIONS)
+            batch_hot_files(${library})
+            target_compile_options(${library} PRIVATE ${KEYLEDGER_COLD_OPTIONS})
+        elseif(KEYLEDGER_FOLDER_BATCHES)
+            batch_by_folder(${library})
+        endif()
     endforeach()
 endfunction()
