@@ -11390,6 +11390,8 @@ components:
           description: |
             The algorithm with which another system hashed the imported token, such as `bcrypt`. It is present until
             the token's first check replaces that hash with SHA-256.
+        beforeImport:
+          $ref: '#/components/schemas/KeyPast'
         scopes:
           $ref: '#/components/schemas/Scopes'
           description: |
@@ -14439,6 +14441,24 @@ components:
                   hashSkipsPrefix:
                     type: [boolean, 'null']
                     description: Whether `hash` covers only what follows `prefix`.
+                  createdAt:
+                    type: [string, 'null']
+                    description: |
+                      When the old system created the key. This and the next three fields become the key's
+                      `beforeImport`, and need ledger format 8. A time up to a day ahead counts as now.
+                  lastUsedAt:
+                    type: [string, 'null']
+                    description: When the old system last saw the key in use.
+                  neverUsed:
+                    type: [boolean, 'null']
+                    description: |
+                      Whether the old system never saw the key in use. Without this or `lastUsedAt`, its use is unknown.
+                  hint:
+                    type: [string, 'null']
+                    description: |
+                      The part of the token that the old system showed, such as `sk_live_3ZsK` or `sk-****wxyz`, without
+                      spaces or `@`. Only a label such as `sk_live_` and eight other characters are kept. The whole token
+                      is refused.
                   digest:
                     $ref: '#/components/schemas/Digest'
                   remaining:
@@ -16574,6 +16594,28 @@ components:
           $ref: '#/components/schemas/Reason'
         force:
           $ref: '#/components/schemas/Force'
+    KeyPast:
+      type: object
+      description: |
+        What the old system said of an imported key, if the import stated any of it. Lists, searches and reports use it,
+        but it never suspends or ends a key.
+      required: [createdAt, lastUsedAt, neverUsed, hint]
+      additionalProperties: false
+      properties:
+        createdAt:
+          type: [string, 'null']
+          format: date-time
+          description: When that system created the key. Null if unknown.
+        lastUsedAt:
+          type: [string, 'null']
+          format: date-time
+          description: When it last saw the key in use. Null if never, or unknown.
+        neverUsed:
+          type: boolean
+          description: Whether it said that the key was never used.
+        hint:
+          type: [string, 'null']
+          description: The start or end of the imported token, such as `sk_live_3ZsK` or `sk-...wxyz`.
     KeyDescendants:
       type: object
       description: |

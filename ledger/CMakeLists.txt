@@ -178,6 +178,7 @@ add_library(ledger STATIC
     rules/key_state.cpp
     rules/key_terms.cpp
     values/ledger_format.cpp
+    values/key_past.cpp
     values/limits.cpp
     values/meter_balance.cpp
     values/meters.cpp

@@ -382,7 +382,7 @@ LEDGER_STREAM, KEY_STREAM, KEYS_USED, HEADS_SEALED, QUOTA_LEASES = 0, 1, 9, 14, 
 LAYOUT = """
 WorkspaceCreated 0 WorkspaceDocument
 WorkspaceChanged 0 WorkspaceDocument WorkspaceDocument
-KeyCreated 1 Settings - - - - Resource Moment -
+KeyCreated 1 Settings - - - - Resource Moment - KeyPast
 KeyScoped 0 - -
 KeyChanged 4 Settings Settings QuotaLimit QuotaLimit Moment
 KeyRotated 2 - -
@@ -432,6 +432,7 @@ QuotaRecounted 8
 Event 10 - - - - - Idempotency - ActorIdentity
 Idempotency 0 - - [SharedCheck]
 SharedCheck 2 - -
+KeyPast 1 Moment Moment -
 OlderWebhookSecret 3
 UseRow 25 - - - - - -
 StatedUse 10 Moment [StatedLease] [StatedSecret] [DayOfUse] [PaidDay] -

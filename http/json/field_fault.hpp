@@ -55,6 +55,8 @@ enum class FieldProblem : std::uint8_t {
     not_a_time,
     not_a_date,
     time_in_past,
+    time_not_past,
+    not_a_hint,
     not_a_duration,
     duration_out_of_range,  // {least, greatest}
     not_whole_seconds,

@@ -132,6 +132,7 @@ void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& us
     }
     if (reader != KeyReader::customer && has_old_hash(key, now))
         writer.field("oldHash", scheme_in_recipe(key.imported_hash->recipe));
+    write_past(writer, key.past);
     const bool is_told = secrets.empty() && key.secrets.size() == 1;
     write_secrets(writer.key("secrets"), key, is_told ? SecretTimes{use.last_used_at} : secrets);
     writer.field("revision", key.revision).field("seq", key.seq);

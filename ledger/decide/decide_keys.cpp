@@ -143,6 +143,20 @@ const char* digest_field(const CreateKey& command) {
     return command.old_hash.empty() ? "/digest" : "/hash";
 }
 
+// The old system's clock may be ahead, but a key's past ends with its import.
+Result<std::optional<KeyPast>> past_to_store(const Circumstances& given,
+                                             std::optional<KeyPast> past) {
+    if (!past) return past;
+    const char* field = past->created_at       ? "/createdAt"
+                        : past->last_used_at   ? "/lastUsedAt"
+                        : past->was_never_used ? "/neverUsed"
+                                               : "/hint";
+    TRY(require_format(given, key_past_format, field));
+    for (std::optional<Timestamp>* time : {&past->created_at, &past->last_used_at})
+        if (*time > given.now) *time = given.now;
+    return past;
+}
+
 Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& workspace,
                       const CreateKey& command) {
     // Only copied if it can change, since imports draft thousands.
@@ -154,6 +168,7 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
         return Rejection{Refusal::unknown_environment, "/environment"};
     }
     TRY(require_grantable(workspace, command.scopes));
+    std::optional<KeyPast> past = TRY(past_to_store(given, command.past));
     KeyCreated created{.key = command.key,
                        .environment = command.environment,
                        .settings = stated(whole),
@@ -161,7 +176,8 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
                        .origin = command.origin,
                        .digest = command.digest,
                        .hint = command.hint,
-                       .old_hash = command.old_hash};
+                       .old_hash = command.old_hash,
+                       .past = std::move(past)};
     // Callers are authenticated before their bodies are read, which can't wait for a hash.
     if (!command.old_hash.empty() && workspace.slug == system_slug)
         return Rejection{Refusal::workspace_reserved, "/hash"};

@@ -54,6 +54,7 @@ struct CreateKey {
     std::optional<std::uint64_t> remaining{};  // in an import: the units left of its quota
     std::string old_hash{};                    // in an import: as in KeyCreated
     std::optional<std::uint64_t> used{};       // in an import: the units used of its quota
+    std::optional<KeyPast> past{};             // in an import: what the old system says of it
 };
 
 // Makes the owner of an imported key a customer.

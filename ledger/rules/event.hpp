@@ -118,6 +118,7 @@ struct KeyCreated {
     Digest digest{};
     std::string hint;
     std::string old_hash{};  // a recipe (ledger/values/old_hash.hpp); `digest` is then a stand-in
+    std::optional<KeyPast> past{};
     friend bool operator==(const KeyCreated&, const KeyCreated&) = default;
 };
 

@@ -65,6 +65,7 @@ void assign_born(KeyState& key, const Envelope& envelope, const KeyCreated& crea
     key.origin = created.origin;
     key.imported_hash.reset();
     if (!created.old_hash.empty()) key.imported_hash = {created.old_hash, created.digest};
+    key.past = created.past;
     key.secrets.clear();
     key.secrets.push_back({.version = 1,
                            .digest = created.digest,

@@ -5,6 +5,7 @@
 #include "ledger/base/shared_list.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/key_fields.hpp"
+#include "ledger/values/key_past.hpp"
 #include "ledger/values/meter_balance.hpp"
 #include "ledger/values/named_limit.hpp"
 
@@ -106,6 +107,7 @@ struct KeyState {
     Digest head{};
     std::optional<ImportedHash> imported_hash{};
     PlanLimits plan{};
+    std::optional<KeyPast> past{};  // only of an imported key
 
     // Its own limits, or else its plan's. Checks go by KeyTerms.
     const std::optional<QuotaLimit>& quota() const {
@@ -161,5 +163,19 @@ inline bool can_be_rehashed(const KeyState& key) {
 // When the key got its current token, if it was made with another one. KeyState::rotated_at may be
 // later: a token is stated again where only an older one was ended (decide_revocations.cpp).
 std::optional<Timestamp> token_rotated_at(const KeyState& key);
+
+// For lists and reports, which take the old system's word for the time before an import. Rules that
+// end or suspend a key count from the import instead.
+// Since when the key has had no use, given its last one in this ledger.
+inline Timestamp listed_unused_since(const KeyState& key, std::optional<Timestamp> last_used_at) {
+    if (last_used_at) return *last_used_at;
+    return key.past ? key.past->unused_since().value_or(key.created_at) : key.created_at;
+}
+// When its current token was made.
+inline Timestamp listed_token_time(const KeyState& key) {
+    const Timestamp created =
+        key.past ? key.past->created_at.value_or(key.created_at) : key.created_at;
+    return token_rotated_at(key).value_or(created);
+}
 
 }}  // namespace keyledger::ledger

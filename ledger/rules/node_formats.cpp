@@ -78,6 +78,7 @@ std::uint32_t format_of(const FormatRaised& raised) {
 std::uint32_t format_of(const KeyCreated& created) {
     std::uint32_t format = format_of_settings(created.settings);
     if (!created.old_hash.empty()) format = std::max(format, KeyRehashed::event_kind.format);
+    if (created.past) format = std::max(format, key_past_format);
     if (is_identity(created.origin)) format = std::max(format, identity_format);
     if (created.origin != Origin::account) return format;
     const auto& owner = created.settings.owner;

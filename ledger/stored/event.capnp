@@ -134,6 +134,14 @@ struct KeyCreated {
   resource @6 :Resource;
   notBefore @7 :Moment;
   oldHash @8 :Text;  # since format 4; a recipe, ledger/values/old_hash.hpp
+  past @9 :KeyPast;  # since format 8
+}
+
+struct KeyPast {
+  neverUsed @0 :UInt64;
+  createdAt @1 :Moment;
+  lastUsedAt @2 :Moment;
+  hint @3 :Text;
 }
 
 struct KeyScoped {

@@ -234,12 +234,18 @@ bool map(auto io, schema::Resource field, Of<Resource> auto& resource) {
 // A key's events. map_stream() handles their member `key`.
 
 bool map(auto io, schema::KeyCreated field, Of<KeyCreated> auto& fact) {
-    auto& [key, environment, settings, scopes, origin, digest, hint, old_hash] = fact;
+    auto& [key, environment, settings, scopes, origin, digest, hint, old_hash, past] = fact;
     const AtCreation<std::remove_reference_t<decltype((fact.settings))>> created{settings};
     return io(field.origin(origin), field.settings(created), field.environment(environment),
               field.digest(digest), field.hint(hint), field.scopes(scopes),
               field.resource(settings.resource), field.not_before(settings.not_before),
-              field.old_hash(old_hash));
+              field.old_hash(old_hash), field.past(past));
+}
+
+bool map(auto io, schema::KeyPast field, Of<KeyPast> auto& past) {
+    auto& [created_at, last_used_at, was_never_used, hint] = past;
+    return io(field.never_used(was_never_used), field.created_at(created_at),
+              field.last_used_at(last_used_at), field.hint(hint));
 }
 
 bool map(auto io, schema::KeyScoped field, Of<KeyScoped> auto& fact) {

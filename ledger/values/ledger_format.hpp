@@ -30,6 +30,7 @@
 //           `restingDebt` of KeyChanged; `spent` of KeyCredited
 //           meters and named limits; a plan's `scopes`; `statements` of a portal
 //   7       `overage` of a plan's quota, and of a customer's quota override
+//   8       `past` of KeyCreated
 //
 // Every format is read, but none below 6 is written. A new ledger begins with a LedgerStarted and a
 // FormatRaised. An older one gets a FormatRaised to 6 before any other decision, whatever its nodes
@@ -48,7 +49,7 @@
 namespace keyledger { inline namespace ledger {
 
 // This program reads every format from the oldest to the newest.
-inline constexpr std::uint32_t ledger_format_newest = 7, ledger_format_oldest = 1;
+inline constexpr std::uint32_t ledger_format_newest = 8, ledger_format_oldest = 1;
 // It writes none below this one. An older ledger moves to it before any other decision.
 inline constexpr std::uint32_t ledger_format_oldest_written = 6;
 
@@ -70,6 +71,7 @@ inline constexpr std::uint32_t membership_format = 5;
 inline constexpr std::uint32_t token_from_format = 6;
 inline constexpr std::uint32_t split_format = 6, free_environments_format = 6;
 inline constexpr std::uint32_t quota_overage_format = 7;
+inline constexpr std::uint32_t key_past_format = 8;
 
 // Each node and light edge says up to which format it reads whenever it starts, behind its version:
 // "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". Replay gives a ledger

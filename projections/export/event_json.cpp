@@ -105,6 +105,7 @@ private:
         writer_.field("origin", to_text(created.origin)).field("secretVersion", 1);
         write_text_or_null(writer_.key("hint"), created.hint);
         if (!created.old_hash.empty()) writer_.field("oldHash", scheme_in_recipe(created.old_hash));
+        write_past(writer_, created.past);
     }
 
     void members(const KeyScoped& scoped) {

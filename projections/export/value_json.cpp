@@ -157,6 +157,16 @@ struct WorkspaceWriter {
 
 }  // namespace
 
+void write_past(JsonWriter& writer, const std::optional<KeyPast>& past) {
+    if (!past) return;
+    writer.key("beforeImport").begin_object();
+    writer.field("createdAt", past->created_at)
+        .field("lastUsedAt", past->last_used_at)
+        .field("neverUsed", past->was_never_used);
+    write_text_or_null(writer.key("hint"), past->hint);
+    writer.end_object();
+}
+
 void write_text_or_null(JsonWriter& writer, std::string_view text) {
     if (text.empty())
         writer.value(nullptr);

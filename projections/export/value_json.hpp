@@ -14,6 +14,8 @@
 namespace keyledger { inline namespace projections {
 
 void write_text_or_null(JsonWriter& writer, std::string_view text);  // empty: null
+// The member `beforeImport`, if there is a past.
+void write_past(JsonWriter& writer, const std::optional<KeyPast>& past);
 void write_texts(JsonWriter& writer, std::span<const std::string> texts);
 // The members that the portal's page needs: `texts`, and `maxGrace` and `brand` if they are set.
 void write_portal_page(JsonWriter& writer, const PortalSettings& portal);

@@ -212,6 +212,9 @@ bool is_plausible(const Event& event) {
             },
             [](const KeyCreated& e) {
                 if (e.settings.trust.has_value() != (e.origin == Origin::workload)) return false;
+                if (e.past && (e.origin != Origin::imported || !is_sound(e.past->created_at) ||
+                               !is_sound(e.past->last_used_at)))
+                    return false;
                 return is_sound(e.settings) && (e.old_hash.empty() || parse_recipe(e.old_hash));
             },
             [](const KeyRehashed&) { return true; },

@@ -223,6 +223,14 @@ void append_setting(std::string& out, const ImportedHash& hash) {
     FieldWriter{out}(hash.recipe, hash.stand_in);
 }
 
+void append_setting(std::string& out, const KeyPast& past) {
+    append_varint(out, (past.created_at ? 1U : 0U) | (past.last_used_at ? 2U : 0U) |
+                           (past.was_never_used ? 4U : 0U));
+    append_setting(out, past.created_at);
+    append_setting(out, past.last_used_at);
+    append_setting(out, past.hint);
+}
+
 void append_setting(std::string& out, const KeyId& id) {
     out.append(id.uuid.begin(), id.uuid.end());
 }
@@ -253,6 +261,7 @@ void append_facts(std::string& out, const KeyState& key) {
     write(key.secrets, key.revision, key.created_seq, key.seq, key.head);
     append_newer_facts(out, key.settings);
     if (key.imported_hash) append_setting(out += 'h', *key.imported_hash);
+    if (key.past) append_setting(out += 'p', *key.past);
 }
 
 }}  // namespace keyledger::projections

@@ -53,6 +53,7 @@ void append_setting(std::string& out, const MeterAmounts& amounts);
 void append_setting(std::string& out, const AddressRange& range);
 void append_setting(std::string& out, const Resource& resource);
 void append_setting(std::string& out, const ImportedHash& hash);
+void append_setting(std::string& out, const KeyPast& past);
 void append_setting(std::string& out, const KeyId& id);
 void append_setting(std::string& out, const ClaimRule& rule);
 void append_setting(std::string& out, const WorkloadTrust& trust);

@@ -27,6 +27,7 @@ inline constexpr std::uint64_t imported_hash = 1U << 16;
 inline constexpr std::uint64_t of_identity = 1U << 17;  // a workload if it has trust, else a person
 inline constexpr std::uint64_t suspended_as_unused = 1U << 19;
 inline constexpr std::uint64_t quota_overdraft = 1U << 22;  // behind the quota's window
+inline constexpr std::uint64_t with_past = 1U << 30;
 
 // Extensions take the free bits from 13 on, in the order of Setting.
 constexpr std::uint64_t extension_flag(Setting setting) {
@@ -34,7 +35,8 @@ constexpr std::uint64_t extension_flag(Setting setting) {
     const std::uint64_t flag = quota_calendar << (index + 1);
     if (flag < of_account) return flag;
     if (flag << 3 < suspended_as_unused) return flag << 3;
-    return flag << 4 < quota_overdraft ? flag << 4 : flag << 5;
+    if (flag << 4 < quota_overdraft) return flag << 4;
+    return flag << 5 < with_past ? flag << 5 : flag << 6;
 }
 inline constexpr std::uint64_t flags_end = extension_flag(static_cast<Setting>(settings_count));
 
@@ -53,6 +55,7 @@ template <class Key, class Visit>
     visit(imported_hash, key.imported_hash);
     for_each_field<first_extension>(
         [&](const auto& field) { visit(extension_flag(field.setting), field.of(key.settings)); });
+    visit(with_past, key.past);
 }
 
 // Appends the values that the key has, and returns its flags.
@@ -125,6 +128,13 @@ struct FlaggedReader {
         in.text(hash.recipe);
         std::ranges::copy(in.bytes(hash.stand_in.size()), hash.stand_in.begin());
     }
+    void read(KeyPast& past) {
+        const std::uint64_t parts = in.number(7);
+        past.was_never_used = (parts & 4) != 0;
+        if (parts & 1) past.created_at = in.time();
+        if (parts & 2) past.last_used_at = in.time();
+        in.text(past.hint);
+    }
     void read(ClaimRule& rule) {
         in.text(rule.name);
         in.text(rule.value);
@@ -164,7 +174,7 @@ struct FlaggedReader {
 
 // Values that few working keys have. One test of all their flags saves a test of each.
 inline constexpr std::uint64_t rare_values =
-    1U << 3 | 1U << 5 | 1U << 7 | 1U << 8 | with_resource | imported_hash |
+    1U << 3 | 1U << 5 | 1U << 7 | 1U << 8 | with_resource | imported_hash | with_past |
     extension_flag(Setting::allowed_origins) | extension_flag(Setting::trust) |
     extension_flag(Setting::customer_since) | extension_flag(Setting::closed_at) |
     extension_flag(Setting::quota_override) | extension_flag(Setting::next_plan) |

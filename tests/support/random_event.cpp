@@ -237,6 +237,8 @@ public:
         fact.digest = bytes<32>();
         fact.hint = text();
         fact.old_hash = text();
+        const auto some_time = [&] { return maybe([&] { return time(); }); };
+        fact.past = maybe([&] { return KeyPast{some_time(), some_time(), coin(), text()}; });
     }
     void fill(KeyScoped& fact) { fact = {.key = key(), .before = texts(), .after = texts()}; }
     void fill(KeyChanged& fact) {

@@ -2,7 +2,9 @@
 
 #include "http/api/keys/key_settings.hpp"
 #include "http/requests/common_fields.hpp"
+#include "ledger/values/key_past.hpp"
 #include "ledger/values/old_hash.hpp"
+#include "ledger/values/secret.hpp"
 
 namespace keyledger { inline namespace http {
 namespace {
@@ -44,6 +46,30 @@ void read_old_hash(const JsonField& hash, const JsonField& prefix, const JsonFie
     }
 }
 
+// A day's lead is a time zone or a clock. A time in 1970 is seconds that were read as milliseconds.
+std::optional<Timestamp> read_past_time(const JsonField& field, Timestamp now) {
+    const std::optional<Timestamp> time = field.time(now, TimeRole::past);
+    if (time && (*time < Timestamp(std::chrono::days(365)) || *time > now + std::chrono::days(1)))
+        field.refuse(FieldProblem::time_not_past);
+    return time;
+}
+
+std::optional<KeyPast> read_key_past(Members& members, Timestamp now, const Digest& digest) {
+    const JsonField created = members.optional("createdAt"), used = members.optional("lastUsedAt");
+    const JsonField never = members.optional("neverUsed"), hint = members.optional("hint");
+    KeyPast past{.created_at = read_past_time(created, now),
+                 .last_used_at = read_past_time(used, now),
+                 .was_never_used = never.boolean()};
+    if (used && past.was_never_used)
+        members.refuse_choice(FieldProblem::both_fields, {used, never});
+    if (const std::string shown = hint.text(token_bytes_max); !shown.empty()) {
+        past.hint = old_hint(shown);
+        if (past.hint.empty() || digest_of_token(shown) == digest)
+            hint.refuse(FieldProblem::not_a_hint);
+    }
+    return past == KeyPast{} ? std::nullopt : std::optional(std::move(past));
+}
+
 void read_imported_key(Members& members, Timestamp now, CreateKey& command) {
     const JsonField hash = members.optional("hash");
     const JsonField digest = members.required_if(!hash, "digest");
@@ -59,6 +85,7 @@ void read_imported_key(Members& members, Timestamp now, CreateKey& command) {
         command.digest = read_token_digest(digest).value_or(Digest{});
     }
     read_new_key(members, now, command);
+    command.past = read_key_past(members, now, command.digest);
     command.remaining = members.optional("remaining").whole_number(0, quota_limit_max);
     command.used = members.optional("quotaUsed").whole_number(0, quota_limit_max);
 }

@@ -48,6 +48,7 @@ DECLARED = {
 }
 # Hashes, texts that the server chooses, and records of only numbers and other records.
 IMPERSONAL = """Event.previous KeyCreated.digest KeyCreated.hint KeyCreated.oldHash ActorIdentity
+    KeyPast.hint
     KeyRotated.digest KeyRotated.hint KeyRehashed.digest KeyRehashed.proof LedgerStarted.version
     HistoryRead.route StreamHeadsSealed.root QuotaLimit.timeZone WorkspaceCreated WorkspaceChanged
     KeyChanged KeySuspended KeyResumed KeyRevoked KeysUsed UsageGap LedgerStopped

@@ -5,7 +5,7 @@
 const LAYOUT = `
 WorkspaceCreated 0 WorkspaceDocument
 WorkspaceChanged 0 WorkspaceDocument WorkspaceDocument
-KeyCreated 1 Settings - - - - Resource Moment -
+KeyCreated 1 Settings - - - - Resource Moment - KeyPast
 KeyScoped 0 - -
 KeyChanged 4 Settings Settings QuotaLimit QuotaLimit Moment
 KeyRotated 2 - -
@@ -55,6 +55,7 @@ QuotaRecounted 8
 Event 10 - - - - - Idempotency - ActorIdentity
 Idempotency 0 - - [SharedCheck]
 SharedCheck 2 - -
+KeyPast 1 Moment Moment -
 OlderWebhookSecret 3
 UseRow 25 - - - - - -
 StatedUse 10 Moment [StatedLease] [StatedSecret] [DayOfUse] [PaidDay] -
