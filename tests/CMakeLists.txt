@@ -97,6 +97,7 @@ if(KEYLEDGER_TESTS)
         ledger/base/keyed_hash_test.cpp
         ledger/rules/judge_test.cpp
         ledger/rules/key_state_test.cpp
+        ledger/values/key_past_test.cpp
         ledger/values/limits_test.cpp
         ledger/base/moment_test.cpp
         ledger/rules/node_formats_test.cpp

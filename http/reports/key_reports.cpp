@@ -2,6 +2,7 @@
 
 #include "http/text/json_build.hpp"
 #include "http/text/key_members.hpp"
+#include "ledger/values/key_past.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -44,10 +45,33 @@ std::uint64_t working_secrets(const JsonValue& key, Timestamp at) {
     return static_cast<std::uint64_t>(std::count_if(secrets.begin(), secrets.end(), works));
 }
 
-void add_age(JsonValue& item, std::string_view since_name, std::string_view days_name,
-             Timestamp since, Timestamp at) {
-    add_member(item, since_name, json_time(since));
-    add_member(item, days_name, json_number(days_between(since, at)));
+// A minted token always has a hint.
+bool was_imported(const JsonValue& key) {
+    return std::ranges::any_of(items_at(key, "secrets"), [](const JsonValue& secret) {
+        return text_at(secret, "hint").empty();
+    });
+}
+
+KeyPast past_of(const JsonValue& key) {
+    const JsonValue* const past = key.find("beforeImport");
+    if (!past) return {};
+    const JsonValue* const never = past->find("neverUsed");
+    return {time_at(*past, "createdAt"), time_at(*past, "lastUsedAt"), never && never->truth};
+}
+
+// `told` is the old system's time, which stands in for `created` until the ledger has `seen` one.
+std::optional<JsonValue> aged_item(const JsonValue& key, std::optional<Timestamp> seen,
+                                   std::optional<Timestamp> told, const std::string& age,
+                                   Timestamp cutoff, Timestamp at) {
+    const std::optional<Timestamp> created = time_at(key, "createdAt");
+    if (!created || !may_work(key)) return {};
+    const Timestamp since = seen ? std::max(*seen, *created) : told.value_or(*created);
+    if (since >= cutoff) return {};
+    JsonValue item = inventory_item(key, at);
+    add_member(item, age + "Since", json_time(since));
+    add_member(item, age + "Days", json_number(days_between(since, at)));
+    if (!seen && told) add_member(item, "accordingTo", json_text("old_system"));
+    return item;
 }
 
 // New fields come last, so that the columns of a CSV report keep their positions.
@@ -85,6 +109,17 @@ InventoryView::InventoryView(const JsonValue& key, Timestamp at)
         members_.push_back({"heldScopes", is_empty ? &everything : key.find("scopes")});
         members_.push_back({"usableScopes", usable});
     }
+    if (const JsonValue* const past = key.find("beforeImport")) {
+        static const JsonValue never = json_text("never");
+        const auto told = [&](std::string_view name) {
+            const JsonValue* const value = past->find(name);
+            return value ? value : &null_;
+        };
+        members_.push_back({"oldSystemCreatedAt", told("createdAt")});
+        members_.push_back(
+            {"oldSystemLastUsedAt", told("neverUsed")->truth ? &never : told("lastUsedAt")});
+        members_.push_back({"oldSystemHint", told("hint")});
+    }
 }
 
 JsonValue inventory_item(const JsonValue& key, Timestamp at) {
@@ -92,25 +127,23 @@ JsonValue inventory_item(const JsonValue& key, Timestamp at) {
 }
 
 std::optional<JsonValue> dormant_item(const JsonValue& key, Timestamp cutoff, Timestamp at) {
-    const std::optional<Timestamp> created = time_at(key, "createdAt");
-    const std::optional<Timestamp> used = time_at(key, "lastUsedAt");
-    if (!created || !may_work(key)) return {};
-    const Timestamp idle_since = std::max(*created, used.value_or(*created));
-    if (idle_since >= cutoff) return {};
-    JsonValue item = inventory_item(key, at);
-    add_age(item, "idleSince", "idleDays", idle_since, at);
-    return item;
+    return aged_item(key, time_at(key, "lastUsedAt"), past_of(key).unused_since(), "idle", cutoff,
+                     at);
 }
 
 std::optional<JsonValue> over_age_item(const JsonValue& key, Timestamp cutoff, Timestamp at) {
-    const std::optional<Timestamp> created = time_at(key, "createdAt");
-    const std::optional<Timestamp> rotated = time_at(key, "rotatedAt");
-    if (!created || !may_work(key)) return {};
-    const Timestamp since = rotated.value_or(*created);
-    if (since >= cutoff) return {};
-    JsonValue item = inventory_item(key, at);
-    add_age(item, "secretSince", "secretDays", since, at);
-    return item;
+    return aged_item(key, time_at(key, "rotatedAt"), past_of(key).created_at, "secret", cutoff, at);
+}
+
+bool may_be_dormant_unseen(const JsonValue& key, Timestamp cutoff) {
+    const KeyPast past = past_of(key);
+    return time_at(key, "createdAt") >= cutoff && !time_at(key, "lastUsedAt") &&
+           !past.unused_since() && past.created_at < cutoff && was_imported(key) && may_work(key);
+}
+
+bool may_be_over_age_unseen(const JsonValue& key, Timestamp cutoff) {
+    return time_at(key, "createdAt") >= cutoff && !time_at(key, "rotatedAt") &&
+           !past_of(key).created_at && was_imported(key) && may_work(key);
 }
 
 std::optional<JsonValue> unending_item(const JsonValue& key, Timestamp at) {

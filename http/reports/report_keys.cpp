@@ -270,6 +270,27 @@ Called<> run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
     return {};
 }
 
+Called<std::uint64_t> count_unknown_pasts(ReportRun& run, Report report) {
+    std::uint64_t count = 0;
+    if (report != Report::dormant && report != Report::over_age) return count;
+    const bool is_of_use = report == Report::dormant;
+    const Timestamp cutoff = is_of_use ? run.source.unused_since : run.source.rotated_before;
+    const auto is_unknown = is_of_use ? may_be_dormant_unseen : may_be_over_age_unseen;
+    // The ledger itself knows enough of the keys that it has had since before the cut-off.
+    const auto take = [&](const std::vector<JsonValue>& keys) {
+        for (const JsonValue& key : keys) {
+            if (time_at(key, "createdAt") < cutoff) return ListStep::stop;
+            if (is_unknown(key, cutoff)) ++count;
+        }
+        return ListStep::go_on;
+    };
+    const Parameters newest{
+        {"asOf", run.source.as_of}, {"order", "newest"}, {"status", "active,suspended,pending"}};
+    const std::vector<std::string> slugs = TRY(report_workspaces(run));
+    for (const std::string& slug : slugs) TRY(run.api.each_page(path_of(slug), newest, take));
+    return count;
+}
+
 Called<> run_privileged_report(ReportRun& run, ReportWriter& writer) {
     Parameters moment{{"asOf", run.source.as_of}};
     // With scopes, the question is who could use them then. Without, it is which keys are risky,

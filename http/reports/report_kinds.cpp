@@ -28,6 +28,9 @@ constexpr Column inventory_columns[] = {
     optional_column("UNKNOWN", "unknown"),
     optional_column("HELD SCOPES", "heldScopes"),
     optional_column("USABLE SCOPES", "usableScopes"),
+    optional_column("OLD SYSTEM CREATED", "oldSystemCreatedAt"),
+    optional_column("OLD SYSTEM LAST USED", "oldSystemLastUsedAt"),
+    optional_column("OLD SYSTEM HINT", "oldSystemHint"),
 };
 constexpr Column dormant_columns[] = {
     {"KEY", "id"},
@@ -41,6 +44,7 @@ constexpr Column dormant_columns[] = {
     {"SCOPES", "scopes"},
     {"NAME", "name"},
     optional_column("UNKNOWN", "unknown"),
+    optional_column("ACCORDING TO", "accordingTo"),
 };
 constexpr Column over_age_columns[] = {
     {"KEY", "id"},
@@ -54,6 +58,7 @@ constexpr Column over_age_columns[] = {
     {"EXPIRES", "expiresAt"},
     {"SCOPES", "scopes"},
     {"NAME", "name"},
+    optional_column("ACCORDING TO", "accordingTo"),
 };
 constexpr Column no_expiry_columns[] = {
     {"KEY", "id"},
@@ -66,6 +71,8 @@ constexpr Column no_expiry_columns[] = {
     {"SCOPES", "scopes"},
     {"NAME", "name"},
     optional_column("UNKNOWN", "unknown"),
+    optional_column("OLD SYSTEM CREATED", "oldSystemCreatedAt"),
+    optional_column("OLD SYSTEM LAST USED", "oldSystemLastUsedAt"),
 };
 constexpr Column over_lifetime_columns[] = {
     {"KEY", "id"},

@@ -45,6 +45,8 @@ struct ReportRun {
 
 // Any of inventory, over-age, no-expiry and over-lifetime in one walk; or dormant alone.
 Called<> run_key_reports(ReportRun& run, std::span<const BegunReport> reports);
+// How many imported keys `dormant` or `over-age` can't judge; 0 for any other report.
+Called<std::uint64_t> count_unknown_pasts(ReportRun& run, Report report);
 Called<> run_privileged_report(ReportRun& run, ReportWriter& writer);
 Called<> run_access_report(ReportRun& run, ReportWriter& writer);
 Called<> run_revocations_report(ReportRun& run, ReportWriter& writer);

@@ -45,8 +45,9 @@ Called<ReportSource> open_report_source(ApiCalls& api, const ReportOptions& opti
                                         const ReportCaller& caller);
 
 // Counts the forms of reports, which can differ within one version. From 2 on, titles name unknown
-// periods. From 3 on, rows have the scopes that are held beside those that are usable.
-inline constexpr std::uint32_t reports_form = 3;
+// periods. From 3 on, rows have the scopes that are held beside those that are usable. From 4 on,
+// heads count the keys whose past is unknown.
+inline constexpr std::uint32_t reports_form = 4;
 // A head's `program`, which ends with that number.
 std::string report_program();
 

@@ -2,6 +2,7 @@
 
 #include "http/reports/unknown_reader.hpp"
 #include "http/reports/unknown_text.hpp"
+#include "http/text/wording.hpp"
 
 #include <algorithm>
 #include <array>
@@ -82,7 +83,7 @@ Called<> run_one(ReportRun& run, const BegunReport& report) {
     return {};
 }
 
-Called<> run_lists(ReportRun& run, std::span<const BegunReport> reports) {
+Called<> run_lists(ReportRun& run, std::span<const BegunReport> reports, ReportSink& sink) {
     unsigned facts = 0;
     for (const BegunReport& report : reports) {
         facts |= facts_behind(report.kind.report);
@@ -99,6 +100,13 @@ Called<> run_lists(ReportRun& run, std::span<const BegunReport> reports) {
     for (const BegunReport& report : reports) {
         JsonValue head = report_head(run.source, report.kind);
         name_unknown_periods(head, run.unknown, run.source, report.kind.report);
+        const std::uint64_t unjudged = TRY(count_unknown_pasts(run, report.kind.report));
+        if (unjudged > 0) {
+            add_member(head, unknown_pasts_member, json_number(unjudged));
+            sink.say_left_out("the report " + std::string(report.kind.name) + " can't judge " +
+                              counted(unjudged, "imported key", "imported keys") +
+                              " whose past is unknown");
+        }
         TRY(check_written(report.writer.begin(head)));
         // Only the filter `unusedSince` knows of denials by limits, so `dormant` walks alone.
         if (report.kind.report <= Report::over_lifetime && report.kind.report != Report::dormant)
@@ -178,7 +186,7 @@ Called<WrittenReports> run_report(ApiCalls& api, const ReportOptions& options,
     }
     ReportRun run{.api = api, .source = source, .progress = progress};
     TRY(options.subject ? run_with_proof(run, reports.front(), sink.open_proof())
-                        : run_lists(run, reports));
+                        : run_lists(run, reports, sink));
     // As JSON, a review has only what its receipts prove. A folder's titles are out of sight.
     if (options.name == "review" || (options.allows_several && !options.subject)) {
         const Report about = options.name == all_name ? Report::integrity : chosen.front()->report;

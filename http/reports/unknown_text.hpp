@@ -16,6 +16,9 @@ namespace keyledger { inline namespace http {
 // Stands between a title and its periods.
 inline constexpr std::string_view unknown_mark = ". Unknown: ";
 
+// The member of a head that counts the imported keys which its report can't judge.
+inline constexpr std::string_view unknown_pasts_member = "keysWithUnknownPast";
+
 // A loss undoes its revocations, and nothing marks the events that repeat them. So after one, this
 // sentence stands in the title of `revocations`, before the periods.
 inline constexpr std::string_view repeat_warning =

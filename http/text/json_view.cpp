@@ -169,9 +169,10 @@ Table details_of(const JsonValue& value) {
     Table table;
     for (const JsonValue& member : value.items) {
         // On one line, a narrow terminal would cut off the limits that a plan gives.
-        if (member.name == "limits" && member.kind == JsonKind::object) {
+        if ((member.name == "limits" || member.name == "beforeImport") &&
+            member.kind == JsonKind::object) {
             for (const JsonValue& part : member.items)
-                add_detail(table, "limits." + part.name, part);
+                add_detail(table, member.name + "." + part.name, part);
             continue;
         }
         const bool listed = member.kind == JsonKind::array && !member.items.empty() &&

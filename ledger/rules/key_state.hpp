@@ -166,9 +166,12 @@ std::optional<Timestamp> token_rotated_at(const KeyState& key);
 
 // For lists and reports, which take the old system's word for the time before an import. Rules that
 // end or suspend a key count from the import instead.
-// Since when the key has had no use, given its last one in this ledger.
-inline Timestamp listed_unused_since(const KeyState& key, std::optional<Timestamp> last_used_at) {
-    if (last_used_at) return *last_used_at;
+inline std::optional<Timestamp> listed_last_use(const KeyState& key, const KeyUse& use) {
+    return use.last_used_at || !key.past ? use.last_used_at : key.past->last_used_at;
+}
+// A key that has had no use counts as unused from its creation.
+inline Timestamp listed_unused_since(const KeyState& key, const KeyUse& use) {
+    if (use.last_used_at) return *use.last_used_at;
     return key.past ? key.past->unused_since().value_or(key.created_at) : key.created_at;
 }
 // When its current token was made.

@@ -22,8 +22,8 @@ public:
     // The key's newest one in the period. If only its day is known, the latest possible time.
     std::optional<Timestamp> last(const KeyId& key, const KeyUse& use) const;
     // Whether a check in the period was allowed, or was one of these.
-    bool is_in_use(const KeyId& key, const KeyUse& use) const {
-        return use.last_used_at >= since_ || last(key, use);
+    bool is_in_use(const KeyState& key, const KeyUse& use) const {
+        return listed_last_use(key, use) >= since_ || last(key.id, use);
     }
 
 private:

@@ -39,6 +39,10 @@ std::string_view quoted_hint(std::string_view text, std::string_view prefix) {
 bool is_known_by(const KeyState& key, const WorkspaceDocument& workspace, std::string_view text) {
     if (contains_folded(key.settings.name, text) || contains_folded(key.settings.owner, text))
         return true;
+    if (key.past && !key.past->hint.empty() &&
+        (contains_folded(key.past->hint, text) ||
+         fits_old_hint(text, folded_without_marks(key.past->hint))))
+        return true;
     thread_local std::string id;
     id.clear();
     ledger::append_text(id, key.id);
@@ -99,7 +103,8 @@ std::vector<Term> KeyFilter::terms() const {
 
 std::optional<SoughtTexts> KeyFilter::sought_text(const WorkspaceDocument& workspace) const {
     if (!text) return {};
-    std::vector<std::string> texts{*text};
+    std::vector<std::string> texts = old_hint_probes(*text);
+    texts.push_back(*text);
     const std::string_view quoted = quoted_hint(*text, workspace.prefix);
     if (!quoted.empty()) texts.emplace_back(quoted);
     return SoughtTexts(texts);

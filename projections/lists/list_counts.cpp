@@ -18,15 +18,15 @@ void ListCounts::add(const ListedKey& key, const WorkspaceDocument& workspace,
     if (status != KeyStatus::active) return;
     if (health.has_full_access(state, workspace)) ++full_access;
     if (health.has_old_secret_in_use(key)) ++old_secret_in_use;
-    if (key.use.last_used_at.value_or(state.created_at) < now - unused_for_long &&
+    if (listed_unused_since(state, key.use) < now - unused_for_long &&
         !long_period->last(state.id, key.use))
         ++unused;
-    if (token_rotated_at(state).value_or(state.created_at) < now - days(180)) ++not_rotated;
+    if (listed_token_time(state) < now - days(180)) ++not_rotated;
     if (!state.settings.expires_at) {
         ++never_expiring;
     } else if (*state.settings.expires_at < now + expiry_near) {
         ++expiring;
-        if (last_week->is_in_use(state.id, key.use)) ++expiring_in_use;
+        if (last_week->is_in_use(state, key.use)) ++expiring_in_use;
     }
     if (const std::optional<QuotaShare> share = health.quota_of(key)) {
         if (share->fullness() >= quota_near_percent) ++quota_near;

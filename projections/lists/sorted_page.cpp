@@ -28,8 +28,10 @@ KeyRank rank_in_list(const ListedKey& key, KeySorting::By by, Timestamp now) {
             if (rank.text.size() > ranked_name_bytes) rank.text.resize(ranked_name_bytes);
             break;
         case KeySorting::By::last_use:
-            rank.number =
-                key.use.last_used_at.value_or(Timestamp::min()).time_since_epoch().count();
+            rank.number = listed_last_use(key.state, key.use)
+                              .value_or(Timestamp::min())
+                              .time_since_epoch()
+                              .count();
             break;
         case KeySorting::By::expiry:
             rank.number = settings.expires_at.value_or(Timestamp::max()).time_since_epoch().count();

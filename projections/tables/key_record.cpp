@@ -240,6 +240,10 @@ bool KeyRecord::has_imported_hash() const {
     return (flags() & imported_hash) != 0;
 }
 
+bool KeyRecord::has_past() const {
+    return (flags() & with_past) != 0;
+}
+
 std::optional<KeyId> KeyRecord::account() const {
     if ((flags() & extension_flag(Setting::account)) == 0) return {};
     thread_local KeyState key;

@@ -78,6 +78,7 @@ public:
     bool may_have_overdraft() const;  // in a quota of its own
     bool has_named_limits() const;    // of its own
     bool has_imported_hash() const;
+    bool has_past() const;
 
 private:
     explicit KeyRecord(std::string_view bytes);

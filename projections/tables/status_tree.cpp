@@ -103,9 +103,9 @@ struct EarliestTimes {
 
     // A new key has had no time to be used or rotated, so its creation counts as both.
     static EarliestTimes of(const KeyState& key, const KeyUse& use) {
-        return {.used = use.last_used_at.value_or(key.created_at),
+        return {.used = listed_unused_since(key, use),
                 .expires = key.settings.expires_at.value_or(Timestamp::max()),
-                .rotated = token_rotated_at(key).value_or(key.created_at)};
+                .rotated = listed_token_time(key)};
     }
     void add(const EarliestTimes& other) {
         used = std::min(used, other.used);
@@ -234,12 +234,13 @@ void StatusTree::note_change(const KeyEntry& key) {
 }
 
 // Nearly all uses leave the summaries true. The exceptions are a check of a key that was counted as
-// unused, and a first use that a slow clock has dated before the key's creation.
+// unused, perhaps on an old system's word, and a first use that a slow clock has dated before the
+// key's creation.
 void StatusTree::note_use(const KeyEntry& key, std::optional<Timestamp> used_before) {
     const Timestamp unused_before = unused_before_.load();
     if (unused_before == Timestamp::min()) return;
     const Timestamp before = used_before ? *used_before : key.record().creation(key.id).time;
-    if (before < unused_before ||
+    if (before < unused_before || (!used_before && key.record().has_past()) ||
         (!used_before && key.use().last_used_at.value_or(before) < before))
         note_change(key);
 }

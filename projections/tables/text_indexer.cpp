@@ -85,6 +85,7 @@ std::optional<TextIndex::Block> TextIndexer::read_keys(const WorkspaceEntry& wor
         add_for_lists(block.texts, key.settings.name);
         add_for_lists(block.texts, key.settings.owner);
         for (const Secret& secret : key.secrets) add_for_lists(block.texts, secret.hint);
+        if (key.past) block.texts.add(marked_old_hint(key.past->hint));
         if (key.settings.resource) add_key_with_resource(block.others, key);
     }
     return block;

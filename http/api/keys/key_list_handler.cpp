@@ -55,7 +55,7 @@ bool is_listed(const Listing& listing, const ListedKey& key) {
     return listing.request.activity.matches(key, listing.health) &&
            listing.filter.matches(key.state, key.use, listing.workspace, at) &&
            !(listing.unused_period && listing.unused_period->last(key.state.id, key.use)) &&
-           (!listing.used_period || listing.used_period->is_in_use(key.state.id, key.use));
+           (!listing.used_period || listing.used_period->is_in_use(key.state, key.use));
 }
 
 LimitedChecks limited_since(const AdminDoor& door, const Listing& listing, Timestamp since) {

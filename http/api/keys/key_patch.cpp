@@ -22,7 +22,7 @@ constexpr std::string_view by_status = "POST /v1/keys/{id}:suspend, :resume or :
 constexpr ReadOnlyMember scopes_member{"scopes", FieldProblem::changed_elsewhere, by_scopes};
 
 // Those that neither PATCH nor PUT changes.
-constexpr std::array<ReadOnlyMember, 21> fixed_members{{
+constexpr std::array<ReadOnlyMember, 22> fixed_members{{
     {"id"},
     {"origin"},
     {"role", FieldProblem::changed_elsewhere, by_scopes},
@@ -35,6 +35,7 @@ constexpr std::array<ReadOnlyMember, 21> fixed_members{{
     {"hint", FieldProblem::changed_elsewhere, by_rotation},
     {"rotatedAt", FieldProblem::changed_elsewhere, by_rotation},
     {"createdAt"},
+    {"beforeImport"},
     {"customerSince"},
     {"closedAt"},
     {"quotaOverride"},

@@ -90,6 +90,7 @@ private:
         writer_.field("listedRevision", item.listed_revision);
         writer_.field("currentRevision", key.revision);
         writer_.field("lastUsedAt", current->use.last_used_at);
+        write_past(writer_, key.past);
         const LimitedChecks limited(door_.history(),
                                     current->use.last_used_at.value_or(key.created_at), door_.now(),
                                     door_.tables().applied());

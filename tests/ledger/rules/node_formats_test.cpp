@@ -184,6 +184,21 @@ TEST_CASE("a ledger stays in format 6 until all nodes read 7, and overage or a r
     CHECK(ledger.when(customer).result());
 }
 
+TEST_CASE("a key's past waits until all nodes read format 8, and then moves the ledger") {
+    Given ledger = older_cluster();
+    REQUIRE(ledger.when(RaiseFormat{}).result());
+    for (const std::uint64_t id : {1U, 2U, 3U}) ledger.and_given(dawn, started(id, 8, 2));
+    ledger.and_given(dawn, started(4, 7, 2));
+    CreateKey key = new_key(9);
+    key.origin = Origin::imported;
+    key.past = KeyPast{.hint = "sk_3ZsK"};
+    const ImportKeys import{.workspace = key.workspace, .keys = {key}};
+    ledger.when(import).then(Rejection{Refusal::upgrade_unfinished, "/items/0/hint"});
+    ledger.and_given(dawn, started(4, 8, 3));
+    REQUIRE(ledger.when(import).result());
+    CHECK(agreed(ledger) == 8);
+}
+
 TEST_CASE("what a node's earlier ledger was read by does not count once it is alone") {
     Given ledger = given(made(document("system")), started(1, 6));
     ledger.when(RaiseFormat{7}).then(Refusal::upgrade_unfinished);

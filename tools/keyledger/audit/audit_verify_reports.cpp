@@ -241,6 +241,7 @@ private:
             program != report_program() && program != std::string("keyledger ") + program_version();
         folder_.names_periods = program.find("(reports ") != program.npos;
         folder_.has_held_scopes = numbers_of_program(program).back() >= 3;
+        folder_.counts_unknown_pasts = numbers_of_program(program).back() >= 4;
         folder_.is_from_export = cell_at(folder_.head, "server").starts_with("an export");
         return {};
     }

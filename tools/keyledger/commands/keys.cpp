@@ -16,6 +16,11 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
+std::string old_last_use_text(const JsonValue& key) {
+    const JsonValue* const never = member_at(key, "beforeImport.neverUsed");
+    return never && never->truth ? "never" : cell_text(member_at(key, "beforeImport.lastUsedAt"));
+}
+
 constexpr Column key_columns[] = {
     {"ID", "id"},
     {"STATUS", "status"},
@@ -31,6 +36,8 @@ constexpr Column key_columns[] = {
     {"EXPIRES", "expiresAt"},
     {"SCOPES", "scopes"},
     {"NAME", "name"},
+    {"OLD SYSTEM LAST USED", "beforeImport.lastUsedAt", old_last_use_text, true},
+    optional_column("OLD SYSTEM HINT", "beforeImport.hint"),
 };
 constexpr Column history_columns[] = {
     {"SEQ", "seq"},     {"TIME", "time"},     {"TYPE", "type"},

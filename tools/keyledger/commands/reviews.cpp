@@ -27,7 +27,7 @@ constexpr std::array<Column, 7> review_list_columns{{
     {"NAME", "name"},
 }};
 
-constexpr std::array<Column, 11> review_item_columns{{
+constexpr std::array<Column, 12> review_item_columns{{
     {"KEY", "keyId"},
     {"REVISION", "revision"},
     {"DECISION", "decision"},
@@ -39,6 +39,7 @@ constexpr std::array<Column, 11> review_item_columns{{
     {"EFFECTIVE", "effective", effective_cell, true},
     optional_column("REOPENED", "reopened"),
     {"NAME", "name"},
+    optional_column("OLD SYSTEM LAST USED", "beforeImport.lastUsedAt"),
 }};
 
 std::string review_path(const Api& api, const std::string& rest = "") {

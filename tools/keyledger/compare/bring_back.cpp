@@ -397,6 +397,13 @@ private:
         JsonValue item = record_to_bring(key);
         add_member(item, "scopes", json_array(key.scopes));
         add_member(item, "digest", json_text(digest_in_body(secrets.front().digest)));
+        if (key.past) {
+            add_member(item, "createdAt", json_time(key.past->created_at));
+            add_member(item, "lastUsedAt", json_time(listed_last_use(key, entry.use())));
+            add_member(item, "neverUsed",
+                       json_truth(key.past->was_never_used && !entry.use().last_used_at));
+            add_member(item, "hint", json_text_or_null(key.past->hint));
+        }
         if (key.settings.account) TRY(name_account(state_there(*key.settings.account), item));
         if (const auto units = opening_units(key, entry.use()))
             add_member(item, "remaining", json_number(*units));

@@ -433,6 +433,12 @@ void ReportComparison::compare_head() {
                                 " are unknown: a ledger records requests only from format 5 on";
     if (report_ == Report::requests && cell_at(saved, "remark") == caution)
         right.try_emplace("remark", caution);
+    const std::string unjudged(unknown_pasts_member);
+    if (!folder_.counts_unknown_pasts && right.contains(unjudged) && !saved.contains(unjudged)) {
+        folder_.findings.note("warning",
+                              file_ + " does not count the imported keys whose past is unknown: " +
+                                  right.extract(unjudged).mapped());
+    }
     std::string found = differences(saved, {0, right});
     if (found.find("filters.") != found.npos) found += "; if you asked for a filter, add its flag";
     if (!found.empty()) folder_.findings.differs(file_, "changed head: " + found);

@@ -32,6 +32,7 @@ struct ComparedFolder {
     bool names_periods = true;         // as programs after 0.4.0 do
     bool has_recent_rows = true;       // its server too must be after 0.4.0
     bool has_held_scopes = true;       // as programs after 0.5.0 do
+    bool counts_unknown_pasts = true;  // as programs after 0.6.0 do
     bool has_merged_rows = false;      // because 0.5.0 or older computed them; see merged_rows.hpp
     bool is_from_export = false;
     bool is_strict = false;
