@@ -152,6 +152,7 @@ add_library(http_jobs STATIC
     import/import_limits.cpp
     import/import_lists.cpp
     import/import_options.cpp
+    import/import_past.cpp
     import/import_phrases.cpp
     import/import_plan.cpp
     import/import_rehearsal.cpp

@@ -200,6 +200,7 @@ add_library(ledger STATIC
     values/roles.cpp
     values/secret.cpp
     values/token_finder.cpp
+    values/token_text.cpp
     values/trace_context.cpp
     rules/webhook.cpp
     rules/workspace.cpp

@@ -111,6 +111,7 @@ if(KEYLEDGER_TESTS)
         ledger/base/text_test.cpp
         ledger/base/time_test.cpp
         ledger/values/token_finder_test.cpp
+        ledger/values/token_text_test.cpp
         ledger/base/unicode_test.cpp
         ledger/base/utf8_test.cpp
         ledger/rules/workspace_test.cpp

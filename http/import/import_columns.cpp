@@ -1,6 +1,7 @@
 #include "http/import/import_columns.hpp"
 
 #include "http/import/import_harmless.hpp"
+#include "http/import/import_past.hpp"
 #include "http/text/written_time.hpp"
 #include "http/text/written_values.hpp"
 #include "ledger/base/characters.hpp"
@@ -23,6 +24,10 @@ constexpr std::pair<std::string_view, ColumnKind> other_fields[] = {
     {"hashSkipsPrefix", ColumnKind::skips_prefix},
     {"ownerType", ColumnKind::owner_type},
     {"fallbackOwner", ColumnKind::other_owner},
+    {"createdAt", ColumnKind::created},
+    {"lastUsedAt", ColumnKind::last_used},
+    {"neverUsed", ColumnKind::never_used},
+    {"hint", ColumnKind::hint},
     {"ttl", ColumnKind::ttl},
     {"rateLimit", ColumnKind::rate},
     {"rateLimit.window", ColumnKind::rate_window},
@@ -286,6 +291,7 @@ ColumnUse use_of_column(std::string_view name) {
     }
     if (const auto member = member_named(names_expiry(word) ? "expiresat" : word)) return *member;
     if (const auto kind = kind_within(word)) return {*kind};
+    if (const auto kind = kind_of_past_column(word)) return {*kind};
     return {is_harmless_column(name) ? ColumnKind::harmless : ColumnKind::unknown};
 }
 

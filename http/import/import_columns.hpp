@@ -29,6 +29,10 @@ enum class ColumnKind : std::uint8_t {
     skips_prefix,
     owner_type,
     other_owner,  // the owner of keys that have none otherwise
+    created,      // these four are what the old system says about the key's past
+    last_used,
+    never_used,
+    hint,
     ttl,
     rate,
     rate_window,
@@ -65,6 +69,10 @@ struct ColumnUse {
 inline bool holds_credential(const ColumnUse& use) {
     return use.kind == ColumnKind::digest || use.kind == ColumnKind::token ||
            use.kind == ColumnKind::secret;
+}
+
+constexpr bool tells_past(ColumnKind kind) {
+    return kind >= ColumnKind::created && kind <= ColumnKind::hint;
 }
 
 // Reads the FIELD of --column FIELD=NAME, such as "owner" or "rateLimit/1m".

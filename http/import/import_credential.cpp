@@ -1,11 +1,12 @@
 #include "http/import/import_credential.hpp"
 
 #include "http/import/import_digest.hpp"
-#include "http/text/written_time.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/unicode.hpp"
 #include "ledger/values/old_hash.hpp"
 #include "ledger/values/secret.hpp"
+#include "ledger/values/token_finder.hpp"
+#include "ledger/values/token_text.hpp"
 
 #include <cassert>
 
@@ -19,12 +20,6 @@ bool names_its_algorithm(std::string_view text) {
            is_other_hash(text);
 }
 
-bool is_masked_token(std::string_view text) {
-    const auto has = [&](std::string_view mark) { return text.find(mark) != text.npos; };
-    return has("***") || has("...") || has("…") || has("•") || has("REDACTED") || has("redacted") ||
-           text.starts_with("{vault://") || text.starts_with("${");
-}
-
 void refuse_credential(RowParts& parts, const std::string& what) {
     const ImportColumn* const column = credential_in(parts).column;
     assert(column);
@@ -34,11 +29,13 @@ void refuse_credential(RowParts& parts, const std::string& what) {
 void add_token_digest(RowParts& parts, std::string_view token, ImportItem& key) {
     if (names_its_algorithm(token))
         return refuse_credential(parts, "holds a hash, which must not become a token");
-    if (is_masked_token(token) || (token.size() < 8 && says_no_time(token)))
-        return refuse_credential(parts, "holds a masked token or a placeholder");
     if (token.size() > token_bytes_max) {
         return refuse_credential(
             parts, "holds a token of more than " + std::to_string(token_bytes_max) + " bytes");
+    }
+    if (!can_be_token(token)) {
+        return refuse_credential(
+            parts, "holds no token, but a masked one, a placeholder, a comment or other text");
     }
     const std::string_view secret = sanctum_secret(token);
     key.add_text("digest", api_digest(digest_of_token(secret.empty() ? token : secret)));
@@ -66,7 +63,7 @@ void add_other_hash(RowParts& parts, std::string_view hash, bool skips_prefix, I
     const std::string_view prefix = needs_prefix ? parts[ColumnKind::prefix].text : "";
     const auto read = parse_old_hash(hash, prefix, skips_prefix);
     if (!read) return refuse_credential(parts, problem_of_hash(read.error()));
-    if (is_masked_token(prefix))
+    if (has_mask(prefix) || prefix.contains("•") || has_placeholder(prefix))
         return refuse_credential(parts, problem_of_hash(HashFault::bad_prefix));
     key.add_text("hash", hash);
     if (needs_prefix) key.add_text("prefix", prefix);

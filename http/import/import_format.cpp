@@ -9,10 +9,14 @@
 #include "http/text/json_build.hpp"
 #include "http/text/json_problem.hpp"
 #include "http/text/wording.hpp"
+#include "ledger/base/bytes.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/values/secret.hpp"
+#include "ledger/values/token_finder.hpp"
+#include "ledger/values/token_text.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace keyledger { inline namespace http {
@@ -113,8 +117,7 @@ ImportRow api_row(JsonValue key, std::string_view record, const ImportChoices& c
 
 // The first line of a list of tokens could also be a heading, which must not become a token.
 bool looks_like_token(std::string_view text) {
-    constexpr std::size_t characters_min = 16;
-    return text.size() >= characters_min && text.find(' ') == text.npos &&
+    return text.size() >= foreign_token_bytes_min && can_be_token(text) &&
            std::ranges::any_of(text, is_digit);
 }
 
@@ -162,7 +165,7 @@ ImportRow ImportFormat::read(std::string_view record, std::uint64_t line) {
     }
     if (kind_ == Kind::json_lines || kind_ == Kind::json_values) return read_json(record, line);
     split_cells(record, kind_ == Kind::table ? separator_ : '\n', row_.texts);
-    return read_cells(line);
+    return read_cells(line, record.starts_with('#'));
 }
 
 // The separator is what makes most cells. A first line without names of columns is a key already.
@@ -242,7 +245,18 @@ ImportRow ImportFormat::read_json(std::string_view record, std::uint64_t line) {
 
 ImportRow ImportFormat::read_page(const JsonValue& page, const JsonValue& keys,
                                   std::uint64_t line) {
-    unfinished_page_ = text_at(page, "next").empty() ? 0 : line;
+    const JsonValue* const next = page.find("next");
+    const bool goes_on =
+        next && (next->truth || !next->items.empty() || (!next->text.empty() && next->text != "0"));
+    unfinished_page_ = goes_on ? line : 0;
+    paged_keys_ += keys.items.size();
+    // `count` is the size of either the page or the list, so the file must have as many in any
+    // case.
+    for (const std::string_view name : {"total", "count"}) {
+        const JsonValue* const stated = page.find(name);
+        const std::uint64_t total = stated ? decimal_number(stated->text).value_or(0) : 0;
+        if (total > stated_keys_) std::tie(stated_keys_, stated_at_) = std::pair(total, line);
+    }
     ImportRow row;
     std::size_t bytes = 0;
     for (const JsonValue& key : keys.items) {
@@ -267,13 +281,13 @@ ImportRow ImportFormat::read_object(const JsonValue& key, const RowPlace& place)
     return read_import_row(plan_, cells, place);
 }
 
-ImportRow ImportFormat::read_cells(std::uint64_t line) {
+ImportRow ImportFormat::read_cells(std::uint64_t line, bool is_comment) {
     std::vector<std::string>& cells = row_.texts;
     const std::size_t columns = row_.columns.size();
     const auto is_empty = [](const std::string& cell) { return cell.empty(); };
     if (std::ranges::all_of(cells, is_empty)) return {};  // as spreadsheets save empty rows
     while (cells.size() > columns && cells.back().empty()) cells.pop_back();
-    if (cells.size() != columns) {
+    if (cells.size() != columns && !is_comment) {
         return {.problem = "has " + std::to_string(cells.size()) + " cells, but the first line " +
                            std::to_string(columns)};
     }
@@ -282,6 +296,17 @@ ImportRow ImportFormat::read_cells(std::uint64_t line) {
         return cell.empty() || cell == column->name;
     };
     if (std::ranges::equal(cells, row_.columns, is_name)) return {};
+    // Its other cells may be those of a key that somebody has commented out.
+    if (is_comment) {
+        return {.problem =
+                    "begins with #, like a comment: remove the line, or put its first cell "
+                    "in quotation marks"};
+    }
+    // Without a heading, nothing but its form tells a token from a word such as COMMIT.
+    if (kind_ == Kind::digests && plan_.choices().has_tokens &&
+        cells.front().size() < foreign_token_bytes_min)
+        return {.problem =
+                    "is too short for a list of tokens: if it is one, add the heading token"};
     // Other tables may come from a spreadsheet, where a backslash is only a backslash.
     if (separator_ == '\t' && !plan_.source().name.empty())
         std::ranges::for_each(cells, unescape_cell);
@@ -298,6 +323,11 @@ std::string ImportFormat::settle() {
     is_first_reading_ = false;
     kind_ = Kind::unknown;
     if (!no_header_.empty()) return no_header_;
+    if (unfinished_page_ == 0 && paged_keys_ < stated_keys_) {
+        return std::to_string(stated_at_) + ": the list has " + grouped(stated_keys_) +
+               " keys, but the file only " + grouped(paged_keys_) +
+               ": append the other pages to the file";
+    }
     if (unfinished_page_ == 0) return plan_.problem();
     return std::to_string(unfinished_page_) +
            ": the list goes on at the address in \"next\": append the other pages to the file";

@@ -47,13 +47,15 @@ private:
     ImportRow read_json(std::string_view record, std::uint64_t line);
     ImportRow read_page(const JsonValue& page, const JsonValue& keys, std::uint64_t line);
     ImportRow read_object(const JsonValue& key, const RowPlace& place);
-    ImportRow read_cells(std::uint64_t line);
+    ImportRow read_cells(std::uint64_t line, bool is_comment);
 
     ImportPlan plan_;
     Kind kind_ = Kind::unknown;
     char separator_ = ',';
     RowCells row_;
     std::uint64_t unfinished_page_ = 0;  // the line of the newest page, if it announces another
+    std::uint64_t paged_keys_ = 0;
+    std::uint64_t stated_keys_ = 0, stated_at_ = 0;  // the largest total of a page, and its line
     bool is_first_reading_ = false;
     std::uint64_t header_ = 0;  // its line, once a first reading has found it
     std::string no_header_;     // "LINE: problem" of the first row, which may be a title above it

@@ -51,6 +51,8 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
     {"has {#} cells, but the first line", "tiene {} celdas, pero la primera línea tiene"},
     {R"(the list goes on at the address in "next": append the other pages to the file)",
      R"(la lista continúa en la dirección de "next": añada las demás páginas al archivo)"},
+    {"the list has {#} keys, but the file only {#}: append the other pages to the file",
+     "la lista tiene {} claves, pero el archivo solo {}: añada las demás páginas al archivo"},
     // JSON
     {"is not a JSON object", "no es un objeto JSON"},
     {"ends too early, in line {}: a closing quotation mark or bracket is missing",
@@ -93,8 +95,12 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
     {"has no digest", "no tiene hash"},
     {"holds a hash, which must not become a token",
      "contiene un hash, que no debe convertirse en token"},
-    {"holds a masked token or a placeholder",
-     "contiene un token enmascarado o un valor de relleno"},
+    {"holds no token, but a masked one, a placeholder, a comment or other text",
+     "no contiene un token, sino uno enmascarado, un valor de relleno, un comentario u otro texto"},
+    {"begins with #, like a comment: remove the line, or put its first cell in quotation marks",
+     "empieza por #, como un comentario: elimine la línea o ponga su primera celda entre comillas"},
+    {"is too short for a list of tokens: if it is one, add the heading token",
+     "es demasiado corta para una lista de tokens: si es uno, añada el encabezado token"},
     {"holds a token of more than {#} bytes", "contiene un token de más de {} bytes"},
     {"holds no hash of that algorithm", "no contiene un hash de ese algoritmo"},
     {"holds a hash that would take too long to check",
@@ -307,6 +313,18 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
      "son claves raíz del propio Unkey: omita sus filas"},
     {"these keys still have the hash of an earlier system",
      "estas claves aún tienen el hash de un sistema anterior"},
+    {"if it only says whose key it is, use --column owner=NAME",
+     "si solo indica de quién es la clave, use --column owner=NOMBRE"},
+    {"plugins may admit, deny or limit these groups: use --column scopes/group=consumer_groups, "
+     "and check those scopes in your API",
+     "los plugins pueden admitir, denegar o limitar estos grupos: use --column "
+     "scopes/group=consumer_groups y compruebe esos permisos en su API"},
+    {"has no past time in line {#}", "no tiene una fecha pasada en la línea {}"},
+    {"such values stay unknown", "esos valores quedan como desconocidos"},
+    {"it names", "contiene"},
+    {"a ttl of 0 sets no expiry, as in Kong", "un ttl de 0 no fija caducidad, como en Kong"},
+    {"may mean that the key has just expired: leave the row out, or write null if it never expires",
+     "puede indicar que la clave acaba de caducar: omita la fila, o escriba null si no caduca"},
     {"it may confine the key, or refer to shared limits: replace it with a column named "
      "resource, or create accounts with those limits and replace it with their IDs, in a column"
      " named account",

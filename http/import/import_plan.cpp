@@ -1,6 +1,7 @@
 #include "http/import/import_plan.hpp"
 
 #include "http/import/import_labels.hpp"
+#include "http/import/import_past.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/unicode.hpp"
 
@@ -14,7 +15,8 @@ namespace {
 bool is_same_label(const ColumnUse& one, const ColumnUse& other) {
     return one.kind == other.kind && one.member == other.member &&
            one.is_of_customer == other.is_of_customer &&
-           (one.member == "name" || one.member == "owner" || one.kind == ColumnKind::prefix);
+           (one.member == "name" || one.member == "owner" || one.kind == ColumnKind::prefix ||
+            tells_past(one.kind));
 }
 
 // "customer_plan", "Customer name", "billing day".
@@ -171,6 +173,7 @@ std::optional<std::uint64_t> ImportPlan::add_group(std::string_view group, std::
 
 std::set<std::string> ImportPlan::notices() const {
     std::set<std::string> all = notices_;
+    all.insert_range(notices_about_past(*this));
     const bool has_owners = std::ranges::any_of(columns_, [](const ImportColumn& column) {
         return column.use.member == "owner" || column.use.kind == ColumnKind::other_owner;
     });
@@ -222,6 +225,7 @@ std::string ImportPlan::stopping_columns() const {
         } else {
             text += " is not understood, and could end or restrict a key; ";
         }
+        if (!column.names.empty()) text += "it names " + column.names + "; ";
     }
     return text +
            "use --column FIELD=NAME if a field has the same meaning, or see keyledger help keys "
@@ -237,7 +241,8 @@ std::string ImportPlan::problem() const {
     }
     for (const ImportColumn& column : columns_) {
         if (column.stops_at > 0) return std::to_string(column.stops_at) + ": " + stopping_columns();
-        if (const DayOrders::Unsettled date = column.dates.unsettled(); date.line > 0)
+        if (const DayOrders::Unsettled date = column.dates.unsettled();
+            date.line > 0 && !tells_past(column.use.kind))
             return std::to_string(date.line) + ": " + unsettled_date(column, date.text, date.time);
         if (column.needs_ids && column.label_at > 0) {
             return std::to_string(column.label_at) + ": column " + log_value(column.name) +

@@ -57,16 +57,18 @@ struct ImportColumn {
     bool marks_activation = false;  // it was mapped to `notBefore`, but also says "not enabled"
     LongIds long_ids = {};
     DayOrders dates = {};
-    std::string group = {};      // the first value of a ColumnKind::group
-    std::uint64_t stops_at = 0;  // the first line in which it stops the import
-    std::uint64_t label_at = 0;  // the first line in which its value is ignored as a label
+    std::string group = {};       // the first value of a ColumnKind::group
+    std::uint64_t stops_at = 0;   // the first line in which it stops the import
+    std::uint64_t label_at = 0;   // the first line in which its value is ignored as a label
+    std::uint64_t unread_at = 0;  // the first line in which a time of its past stays unknown
     // A table's `account` holds either labels or the IDs of accounts.
     bool may_hold_labels = false;
     bool needs_ids = false;  // the workspace or another row has an account
-    // In a column such as `enabled` or `status`:
+    // In a column such as `enabled`, `status` or `last_used_at`:
     std::uint64_t empty_at = 0;  // the first line of an imported key that has no value
     bool needs_value = false;    // other rows show that an empty cell isn't how it marks good keys
-    std::string consumer = {};   // of Kong, in line `stops_at`
+    // Of Kong, in line `stops_at`: the consumer, and their plugins or groups.
+    std::string consumer = {}, names = {};
 };
 
 // A row that is left out because its key has ended.

@@ -4,6 +4,7 @@
 #include "http/import/import_labels.hpp"
 #include "http/import/import_limits.hpp"
 #include "http/import/import_lists.hpp"
+#include "http/import/import_past.hpp"
 #include "http/text/written_values.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/base/log_value.hpp"
@@ -61,7 +62,8 @@ bool is_failed_formula(const RowCell& cell) {
         "spill calc ¡ref ¡valor ¿nombre ¡num ¡div0 ";
     const ColumnUse& use = cell.column->use;
     if (!cell.text.starts_with('#') || use.kind < ColumnKind::group || use.member == "name" ||
-        use.kind == ColumnKind::metadata_member || use.kind == ColumnKind::counter)
+        use.kind == ColumnKind::metadata_member || use.kind == ColumnKind::counter ||
+        tells_past(use.kind))
         return false;
     // #error may be a chat channel.
     return std::ranges::none_of(cell.text, [](char c) { return c >= 'a' && c <= 'z'; }) &&
@@ -108,7 +110,7 @@ std::string excess_of_row(const RowCells& row) {
     std::size_t bytes = 0;
     for (std::size_t i = 0; i < row.texts.size(); ++i) {
         const ColumnKind kind = row.columns[i]->use.kind;
-        if (kind != ColumnKind::ignored && kind != ColumnKind::harmless)
+        if (kind != ColumnKind::ignored && kind != ColumnKind::harmless && !tells_past(kind))
             bytes += row.texts[i].size();
         if (bytes > row_bytes_max)
             return "column " + log_value(row.columns[i]->name) + ": is too long for one key";
@@ -137,6 +139,7 @@ public:
         parts_.inherits_window = added("plan") != nullptr;
         add_imported_limits(parts_, plan_, key_);
         add_the_rest();
+        add_imported_past(parts_, plan_, place_, key_);
         if (customer) add_customer(*customer);
         if (!parts_.problem.empty()) return {.problem = std::move(parts_.problem)};
         return {.item = key_.finish(), .lacks_scopes = lacks_scopes_, .values = key_.values()};
@@ -228,7 +231,7 @@ private:
             if (confirms_sha256(cell))
                 ignore_label(ColumnKind::attribute, cell);
             else if (!is_empty_value(cell.text))
-                stop_at(column);
+                stop_at(column, cell.text);
         } else if (kind == ColumnKind::label || kind == ColumnKind::attribute) {
             ignore_label(kind, cell);
         } else if (kind == ColumnKind::feature) {
@@ -236,8 +239,9 @@ private:
                 stop_at(column);
         } else if (kind == ColumnKind::working) {
             refuse_later_start(cell);
-        } else if (kind == ColumnKind::harmless) {
+        } else if (kind == ColumnKind::harmless || tells_past(kind)) {
             if (hides_restriction(cell)) stop_at(column);
+            if (tells_past(kind)) collect_part(cell);
         } else if (kind == ColumnKind::group) {
             require_exact(cell);
             if (column.group.empty()) column.group = cell.text;
@@ -290,7 +294,7 @@ private:
         if (kind == ColumnKind::quota && cell.text.starts_with("-1")) has_quota_off_ = true;
         if (is_amount_of_limit(kind) && drops_limit(cell)) cell.text = {};
         const bool may_differ = kind == ColumnKind::other_owner || kind == ColumnKind::secret ||
-                                kind == ColumnKind::counter;
+                                kind == ColumnKind::counter || tells_past(kind);
         if (!parts_[kind])
             parts_[kind] = cell;
         else if (cell && !may_differ)
@@ -303,11 +307,18 @@ private:
     }
 
     // A first reading goes on, so that its message can name all such columns at once.
-    void stop_at(ImportColumn& column) {
+    void stop_at(ImportColumn& column, std::string_view value = {}) {
         if (column.stops_at == 0) {
             column.stops_at = place_.line;
             // The line is that of a key, which may be far from its consumer's plugins.
-            if (case_folded(column.name) == "plugins") column.consumer = consumer_;
+            if (is_from_kong() && is_one_of(" plugins consumergroups ", plain_word(column.name))) {
+                column.consumer = consumer_;
+                // A list of whole plugins has their settings, which may be secret.
+                if (value.starts_with("[\""))
+                    for (const auto& name :
+                         list_in_cell(value).value_or(std::vector<std::string>()))
+                        column.names += (column.names.empty() ? "" : ", ") + log_value(name);
+            }
         }
         if (!place_.is_first_reading) parts_.refuse(plan_.stopping_columns());
     }
@@ -435,10 +446,21 @@ private:
         const bool has_passed = cell.text.starts_with('-');
         const auto count = written_number(cell.text.substr(has_passed ? 1 : 0));
         if (!count || *count > seconds_max) return add_time("expiresAt", cell);
+        if (*count == 0) return read_zero_ttl(cell);
         const std::int64_t seconds = static_cast<std::int64_t>(*count) * (has_passed ? -1 : 1);
         const Timestamp exported = plan_.choices().exported_at;
         plan_.add_notice("each ttl counts from " + to_rfc3339(exported) + " (--exported-at)");
         key_.add_text("expiresAt", to_rfc3339(exported + std::chrono::seconds(seconds)));
+    }
+
+    // Kong is told 0 for a key that never expires. Its Admin API shows such a key's ttl as null,
+    // and 0 for a key in its last second. Only the API's answers have `created_at`.
+    void read_zero_ttl(const RowCell& cell) {
+        if (is_from_kong() && !parts_[ColumnKind::created])
+            return plan_.add_notice("a ttl of 0 sets no expiry, as in Kong");
+        parts_.refuse(cell,
+                      "may mean that the key has just expired: leave the row out, or write null if "
+                      "it never expires");
     }
 
     // An export that calls the consumer `owner` isn't recognized as Kong's, but its groups are.
@@ -446,7 +468,7 @@ private:
     bool has_kong_groups(const ImportColumn& column) const {
         if (column.use.member != "scopes" || column.use.detail.empty()) return false;
         const std::string name = case_folded(column.name);
-        const bool is_named_so = name == "acls" || name == "acl" || name == "groups";
+        const bool is_named_so = is_one_of(" acls acl groups consumer_groups ", name);
         const bool is_mapped_so = column.use.detail == "group";
         return is_from_kong() ? is_named_so || is_mapped_so : name == "acls" && is_mapped_so;
     }

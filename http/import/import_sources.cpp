@@ -24,15 +24,15 @@ constexpr ImportSource known_sources[] = {
      .credential = "key",
      .marks = " referenceid refillinterval lastrefillat ratelimittimewindow ",
      .fields = " key=digest start=prefix lastrefillat=refilledAt ",
-     .harmless = " prefix requestcount lastrequest ratelimitwindowstart ",
+     .harmless = " prefix requestcount ratelimitwindowstart ",
      .groups = " configid ",
      .counts_milliseconds = true},
     {.name = "LiteLLM",
      .credential = "token",
      .marks = " keyalias softbudgetcooldown budgetduration modelspend ",
-     .fields = " token=digest keyalias=name models=scopes/model ",
+     .fields = " token=digest keyalias=name keyname=hint models=scopes/model ",
      // key_type only chooses allowed_routes when the key is created.
-     .harmless = " keyname keytype softbudgetcooldown totalspend modelspend budgetresetat "
+     .harmless = " keytype softbudgetcooldown totalspend modelspend budgetresetat "
                  "settingsupdatedat rotationcount rotationinterval lastrotationat keyrotationat ",
      .restricting = " permissions teamid organizationid orgid projectid ",
      .features = " autorotate ",
@@ -62,10 +62,14 @@ constexpr std::pair<WordList, std::string_view> column_advice[] = {
      "salt, such as pbkdf2_sha256$ROUNDS$SALT$HASH, or issue new keys"},
     {" forworkspaceid ", "these are root keys of Unkey itself: leave their rows out"},
     {" pendingmigrationid ", "these keys still have the hash of an earlier system"},
-    {" teamid organizationid orgid projectid tenantid appid ",
+    {" teamid organizationid organisationid orgid companyid projectid tenantid appid ",
+     "if it only says whose key it is, use --column owner=NAME; "
      "it may confine the key, or refer to shared limits: replace it with a column named resource, "
      "or create accounts with those limits and replace it with their IDs, in a column named "
      "account"},
+    {" consumergroups ",
+     "plugins may admit, deny or limit these groups: use --column scopes/group=consumer_groups, "
+     "and check those scopes in your API"},
     {" agentid budgetid objectpermissionid accessgroupids "
      "sharedlimits ",
      "it refers to limits in another table: export them as customer_rate_limit or customer_quota "

@@ -65,6 +65,7 @@ enum class FieldProblem : std::uint8_t {
     not_a_webhook_id,
     not_a_digest,
     not_a_sha256,
+    digest_of_nothing,
     not_a_hash,
     hash_too_costly,
     hash_needs_pepper,

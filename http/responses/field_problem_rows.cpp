@@ -148,6 +148,9 @@ constexpr auto field_problem_rows = std::to_array<FieldProblemRow>({
     {FieldProblem::not_a_sha256,
      {"Must be 64 hexadecimal digits.",
       "Debe constar de 64 dígitos hexadecimales."}},
+    {FieldProblem::digest_of_nothing,
+     {"Is the digest of an empty text, or of a word such as null, and not of a token.",
+      "Es el hash de un texto vacío o de una palabra como null, y no de un token."}},
     {FieldProblem::not_a_hash,
      {"Must be sha512: or hmac-sha256: followed by the hash, or a whole bcrypt, PBKDF2, scrypt or "
       "Argon2 hash. docs/build/migrating.md lists the encodings.",

@@ -242,6 +242,41 @@ TEST_CASE("JSON below a comment is not taken for a table") {
           "1: is a comment, which JSON does not allow");
 }
 
+TEST_CASE("any comment above JSON is called a comment") {
+    const std::string comment =
+        GENERATE(as<std::string>{}, "# a\n", "// a\n// b\n\n", "/* a\n b */ ");
+    CHECK(read_table("\n" + comment + "[{\"digest\":\"" + abc_digest + "\"}]\n").first.problem ==
+          "2: is a comment, which JSON does not allow");
+}
+
+TEST_CASE("a key's creation and last use are read under their usual names and in any spelling") {
+    const std::string cell =
+        GENERATE(as<std::string>{}, "2025-03-17 10:00:00+00", "17.03.2025 10:00", "1742205600",
+                 "1742205600000", "3/17/2025 10:00 AM", "17 Mar 2025 10:00");
+    for (const char* name : {"created", "Created At", "created_at_m", "date_created", "issuedAt"})
+        CHECK(with_cell(name, cell).text(0, "createdAt") == "2025-03-17T10:00:00.000Z");
+    for (const char* name : {"last_used_at", "Last used", "lastRequest", "last_active"})
+        CHECK(with_cell(name, cell).text(0, "lastUsedAt") == "2025-03-17T10:00:00.000Z");
+    for (const char* name : {"created_by", "last_used_ip", "updated_at", "user_created_at"}) {
+        const JsonValue key = with_cell(name, cell).keys.at(0);
+        CHECK((!key.find("createdAt") && !key.find("lastUsedAt")));
+    }
+}
+
+TEST_CASE("a time of the past that can't be read stays unknown") {
+    const ReadTable table =
+        with_cell("last_used", GENERATE(as<std::string>{}, "", "soon", "03/04/2025", "2099-01-01"));
+    REQUIRE(table.keys.size() == 1);
+    CHECK((!table.keys[0].find("lastUsedAt") && !table.keys[0].find("neverUsed")));
+}
+
+TEST_CASE("a hint is sent without the rest of its token") {
+    CHECK(with_cell("key_hint", "sk-****wxyz").text(0, "hint") == "sk-...wxyz");
+    CHECK(with_cell("last4", "wxyz").text(0, "hint") == "...wxyz");
+    CHECK(with_cell("prefix", "sk_3ZsK9fQ2mN7pL").text(0, "hint") == "sk_3ZsK9fQ2");
+    CHECK(with_cell("hint", "abc").text(0, "hint").empty());  // the whole token
+}
+
 TEST_CASE("a key without scopes is told from one whose list is empty by its own word") {
     JsonValue none = json_object();
     add_member(none, "scopes", json_array({}));

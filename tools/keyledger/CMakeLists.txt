@@ -21,7 +21,6 @@ add_library(tools_base STATIC
     input/client_secret.cpp
     input/command_proxy.cpp
     input/json_sequence.cpp
-    input/placeholder.cpp
     input/read_file.cpp
     leaks/scanner_report.cpp
     logging/log_line.cpp

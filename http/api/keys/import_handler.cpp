@@ -6,6 +6,7 @@
 #include "http/requests/common_fields.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/values/secret.hpp"
+#include "projections/indexes/index_rows.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -59,7 +60,7 @@ struct ImportTokenBody {
 
 void read_imported_token(Members& members, ImportTokenBody& into) {
     RotateKey& rotate = into.command;
-    rotate.digest = read_token_digest(members.required("digest")).value_or(Digest{});
+    rotate.digest = read_imported_digest(members.required("digest"));
     const JsonField hint = members.required("hint");
     if (!hint.text(hint_characters).empty()) rotate.hint = read_identifier(hint);
     rotate.grace = members.given("grace").duration({}, grace_max).value_or(Duration{});

@@ -5,6 +5,7 @@
 #include "ledger/values/key_past.hpp"
 #include "ledger/values/old_hash.hpp"
 #include "ledger/values/secret.hpp"
+#include "ledger/values/token_text.hpp"
 
 namespace keyledger { inline namespace http {
 namespace {
@@ -82,7 +83,7 @@ void read_imported_key(Members& members, Timestamp now, CreateKey& command) {
     } else if (digest) {
         for (const JsonField& of_hash : {prefix, skips_prefix})
             if (of_hash) of_hash.refuse(FieldProblem::unknown_field);
-        command.digest = read_token_digest(digest).value_or(Digest{});
+        command.digest = read_imported_digest(digest);
     }
     read_new_key(members, now, command);
     command.past = read_key_past(members, now, command.digest);
@@ -142,6 +143,12 @@ Parsed<ImportBody> parse_import(std::string_view body, Timestamp now) {
 
 Parsed<RotateBody> parse_rotate(std::string_view body) {
     return parse_rotation(body, Duration::zero(), grace_max);
+}
+
+Digest read_imported_digest(const JsonField& field) {
+    const Digest digest = read_token_digest(field).value_or(Digest{});
+    if (is_digest_of_nothing(digest)) field.refuse(FieldProblem::digest_of_nothing);
+    return digest;
 }
 
 std::optional<Digest> read_token_digest(const JsonField& field) {

@@ -75,6 +75,8 @@ Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body, const Token
 
 // "sha256:" and 64 hexadecimal digits.
 std::optional<Digest> read_token_digest(const JsonField& field);
+// The same, for a digest that is to become a key's.
+Digest read_imported_digest(const JsonField& field);
 // Whether it is a text in which tokens may be looked for. Any other value is a fault.
 bool is_leaked_text(const JsonField& field);
 

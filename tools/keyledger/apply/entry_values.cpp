@@ -3,6 +3,8 @@
 #include "http/text/plain_words.hpp"
 #include "http/text/written_time.hpp"
 #include "http/text/written_values.hpp"
+#include "ledger/values/token_text.hpp"
+#include "tools/keyledger/commands/webhook_headers.hpp"
 #include "tools/keyledger/input/placeholder.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -75,8 +77,9 @@ private:
             read_items(item, lines.items[i], pointer,
                        is_typed && !is_one_of(" /errors /portal ", pointer));
             if (has_placeholder(item.text)) {
-                note_placeholder(pointer, item.text);
-            } else if (path == "/headers" && is_one_of(" bearer basic ", plain_word(item.text))) {
+                note_placeholder(pointer, item.name);
+            } else if (path == "/headers" &&
+                       (lacks_bearer_token(item.text) || plain_word(item.text) == "basic")) {
                 doubt(pointer, "The credential after the scheme is missing.");
             } else if (is_typed && !item.text.empty()) {
                 replace(item, entry_value(item, parent), pointer);
@@ -93,13 +96,15 @@ private:
         item = std::move(*value);
     }
 
-    void note_placeholder(const std::string& pointer, std::string_view text) {
-        // The differences hide these values, so nobody would see a working secret being replaced.
-        if (&kind_ == &webhook_kind && text.find("${") != text.npos)
-            return doubt(pointer,
-                         "Variables are not expanded. Put a secret into `urlFile`, `headersFile` "
-                         "or `basicAuthFile`.");
-        print_error(entry_.place(pointer) + placeholder_warning);
+    // Only a text for people may mean it literally. Elsewhere it would replace a secret, or become
+    // the name of a group that anybody can guess.
+    void note_placeholder(const std::string& pointer, std::string_view field) {
+        if (is_one_of(" name description label ", field) || pointer.starts_with("/errors/"))
+            return print_error(entry_.place(pointer) + placeholder_warning);
+        doubt(pointer, &kind_ == &webhook_kind
+                           ? "Variables are not expanded. Put a secret into `urlFile`, "
+                             "`headersFile` or `basicAuthFile`."
+                           : "Variables are not expanded. Write the value.");
     }
 
     void doubt(const std::string& pointer, const char* what) {

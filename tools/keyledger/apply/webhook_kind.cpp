@@ -3,6 +3,7 @@
 
 #include "http/api/webhooks/webhook_body.hpp"
 #include "http/requests/read_only.hpp"
+#include "ledger/values/token_text.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
 #include "tools/keyledger/apply/planner.hpp"
 #include "tools/keyledger/commands/webhook_headers.hpp"
@@ -19,7 +20,7 @@ namespace {
 Result<JsonValue, std::string> read_url_file(const std::string& path) {
     const FileText file = read_token_file(path);
     if (!file.problem.empty()) return "can't be read: " + file.problem;
-    if (has_placeholder(file.text)) print_error(path + placeholder_warning);
+    if (has_placeholder(file.text)) return placeholder_refusal;
     return json_text(file.text);
 }
 

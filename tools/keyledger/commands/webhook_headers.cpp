@@ -2,6 +2,8 @@
 
 #include "http/wire/allowed_characters.hpp"
 #include "ledger/base/filled_lines.hpp"
+#include "ledger/base/unicode.hpp"
+#include "ledger/values/token_text.hpp"
 #include "tools/keyledger/input/placeholder.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
@@ -25,7 +27,7 @@ Result<std::vector<HttpHeader>, std::string> read_colon_lines(const std::string&
     const FileText file = path == "-" ? read_descriptor(STDIN_FILENO, headers_file_bytes_max)
                                       : read_file(path, headers_file_bytes_max);
     if (!file.problem.empty()) return "can't be read: " + file.problem;
-    if (has_placeholder(file.text)) print_error(path + placeholder_warning);
+    if (has_placeholder(file.text)) return placeholder_refusal;
     std::vector<HttpHeader> lines;
     for (const auto& [number, text] : numbered_lines(file.text)) {
         const std::string line(text);
@@ -37,12 +39,19 @@ Result<std::vector<HttpHeader>, std::string> read_colon_lines(const std::string&
     return lines;
 }
 
+bool lacks_bearer_token(std::string_view header_value) {
+    const std::string_view value = trimmed(header_value);
+    const std::string_view scheme = value.substr(0, value.find(' '));
+    return case_folded(scheme) == "bearer" && !can_be_token(trimmed(value.substr(scheme.size())));
+}
+
 Result<JsonValue, std::string> read_headers_file(const std::string& path) {
     const auto lines = TRY(read_colon_lines(path, "NAME: VALUE"));
     JsonValue headers = json_object();
     for (const HttpHeader& line : lines) {
         const std::string name(trimmed(line.name));
         if (headers.find(name)) return "names a header twice";
+        if (lacks_bearer_token(line.value)) return "has no token after Bearer";
         add_member(headers, name, json_text(std::string(trimmed(line.value))));
     }
     return headers;

@@ -5,6 +5,7 @@
 #include "tools/keyledger/commands/commands.hpp"
 
 #include <string>
+#include <string_view>
 
 namespace keyledger { inline namespace tools {
 
@@ -20,5 +21,8 @@ Result<JsonValue, std::string> read_basic_auth_file(const std::string& path);
 // Reads --headers-file, --basic-auth-file and --no-headers. An error never repeats what a file
 // contains.
 Result<void, std::string> add_webhook_headers(const Api& api, RequestBody& body);
+
+// Whether the value has the scheme Bearer, and then nothing that can be a token.
+bool lacks_bearer_token(std::string_view header_value);
 
 }}  // namespace keyledger::tools

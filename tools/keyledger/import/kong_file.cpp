@@ -1,11 +1,14 @@
 #include "tools/keyledger/import/kong_file.hpp"
 
 #include "http/text/json_build.hpp"
+#include "http/text/plain_words.hpp"
+#include "ledger/values/token_text.hpp"
 #include "tools/keyledger/apply/documents.hpp"
 
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -15,12 +18,13 @@ namespace {
 constexpr std::size_t kong_file_mib_max = 64;
 constexpr const char* use_admin_api = "; export the keys from /key-auths of Kong's Admin API";
 
-// An entity can be nested in its consumer, or name it from anywhere else in the file.
+// An entity can be nested in its consumer or consumer group, or name it from anywhere in the file.
 struct KongEntity {
-    const JsonValue* value;
-    std::size_t line;
-    std::string consumer;  // its username, custom ID or ID
-    bool is_reference;     // a member of a consumer group, which is listed like a consumer
+    const JsonValue* value = nullptr;
+    std::size_t line = 0;
+    std::string consumer{};     // its username, custom ID or ID
+    std::string group{};        // the name or ID of its consumer group
+    bool is_reference = false;  // a member of a consumer group, which is listed like a consumer
 };
 
 // YAML makes a number of an unquoted name or token that has only digits.
@@ -35,24 +39,39 @@ std::string kong_consumer_name(const JsonValue& consumer) {
     return consumer.text;
 }
 
+std::string kong_group_name(const JsonValue& group) {
+    for (const std::string_view member : {"name", "id"})
+        if (std::string name = kong_text(group, member); !name.empty()) return name;
+    return group.text;
+}
+
+bool is_kong_entity_off(const KongEntity& entity) {
+    const JsonValue* const enabled = entity.value->find("enabled");
+    return enabled && enabled->kind == JsonKind::boolean && !enabled->truth;
+}
+
 // The documents outlive it.
 class KongEntities {
 public:
-    void collect(const JsonValue& value, const SourceLines& lines, const std::string& consumer,
-                 bool in_group = false) {
+    void collect(const JsonValue& value, const SourceLines& lines, const KongEntity& enclosing) {
         // A plugin's settings can have members of any name.
-        if (value.name == "config") return;
+        if (value.name == "config") return note_settings(value);
+        const bool is_list = is_one_of(
+            " consumers keyauth_credentials acls plugins groups consumer_groups "
+            "consumer_group_consumers consumer_group_plugins ",
+            value.name);
+        if (is_list && value.kind != JsonKind::array && value.kind != JsonKind::null)
+            misshapen_at_ = lines.line;
         for (std::size_t at = 0; at < value.items.size(); ++at) {
             const JsonValue& item = value.items[at];
-            std::string owner = consumer;
-            if (value.kind == JsonKind::array && item.kind == JsonKind::object) {
-                const bool is_consumer = value.name == "consumers" && !in_group;
-                owner = is_consumer ? add_consumer(item) : owner_of(item, consumer);
-                lists_[value.name].push_back({&item, lines.items[at].line, owner, in_group});
-            }
-            collect(item, lines.items[at], owner, in_group || value.name == "consumer_groups");
+            if (is_list && item.kind != JsonKind::object) misshapen_at_ = lines.items[at].line;
+            collect(item, lines.items[at],
+                    is_list ? add(value.name, item, lines.items[at].line, enclosing) : enclosing);
         }
     }
+
+    // The line of something that should be a list of objects, and would be overlooked; 0 if none.
+    std::size_t misshapen_at() const { return misshapen_at_; }
 
     const std::vector<KongEntity>& list(const std::string& name) { return lists_[name]; }
 
@@ -66,18 +85,70 @@ public:
                                                              std::string_view member) {
         std::map<std::string, std::vector<std::string>> found;
         for (const KongEntity& entity : list(name)) {
-            const JsonValue* const enabled = entity.value->find("enabled");
-            const bool is_off = enabled && enabled->kind == JsonKind::boolean && !enabled->truth;
-            if (!is_off && !entity.consumer.empty())
+            if (!is_kong_entity_off(entity) && !entity.consumer.empty())
                 found[owner(entity)].push_back(kong_text(*entity.value, member));
         }
         return found;
     }
 
+    // A consumer has the plugins of their groups. A group itself matters if a plugin's settings
+    // name it, or if it is defined in another file, which may restrict it.
+    void add_groups(std::map<std::string, std::vector<std::string>>& plugins,
+                    std::map<std::string, std::vector<std::string>>& groups) {
+        std::map<std::string, std::vector<std::string>> of_group;
+        for (const char* const name : {"plugins", "consumer_group_plugins"}) {
+            for (const KongEntity& plugin : list(name))
+                if (!is_kong_entity_off(plugin) && !plugin.group.empty())
+                    of_group[group(plugin)].push_back(kong_text(*plugin.value, "name"));
+        }
+        for (const char* const name :
+             {"consumers", "groups", "consumer_groups", "consumer_group_consumers"}) {
+            for (const KongEntity& member : list(name)) {
+                if (member.consumer.empty() || member.group.empty()) continue;
+                const std::string joined = group(member);
+                for (const std::string& plugin : of_group[joined])
+                    plugins[owner(member)].push_back(plugin + " of the group " + joined);
+                if (!groups_.contains(joined) || (reads_groups_ && settings_.contains(joined)))
+                    groups[owner(member)].push_back(joined);
+            }
+        }
+    }
+
 private:
-    static std::string owner_of(const JsonValue& entity, const std::string& enclosing) {
-        const JsonValue* const named = entity.find("consumer");
-        return named && named->kind != JsonKind::null ? kong_consumer_name(*named) : enclosing;
+    KongEntity add(const std::string& list_name, const JsonValue& item, std::size_t line,
+                   KongEntity entity) {
+        entity.value = &item;
+        entity.line = line;
+        const auto named = [&](std::string_view member) {
+            const JsonValue* const found = item.find(member);
+            return found && found->kind != JsonKind::null ? found : nullptr;
+        };
+        if (const JsonValue* other = named("consumer"))
+            entity.consumer = kong_consumer_name(*other);
+        if (const JsonValue* other = named("consumer_group"))
+            entity.group = kong_group_name(*other);
+        if (list_name == "consumers") {
+            entity.consumer = entity.is_reference ? kong_consumer_name(item) : add_consumer(item);
+        } else if (list_name == "consumer_groups" || list_name == "groups") {
+            entity.group = kong_group_name(item);
+            entity.is_reference = true;
+            for (const std::string_view member : {"name", "id"})
+                if (entity.consumer.empty()) groups_[kong_text(item, member)] = entity.group;
+        }
+        return lists_[list_name].emplace_back(std::move(entity));
+    }
+
+    // acl has `include_consumer_groups`, and rate-limiting-advanced `consumer_groups`.
+    void note_settings(const JsonValue& value) {
+        if (value.name.ends_with("consumer_groups") && (value.truth || !value.items.empty()))
+            reads_groups_ = true;
+        settings_.insert(value.text);
+        for (const JsonValue& item : value.items) note_settings(item);
+    }
+
+    std::string group(const KongEntity& entity) const {
+        const auto found = groups_.find(entity.group);
+        return found == groups_.end() ? entity.group : found->second;
     }
 
     std::string add_consumer(const JsonValue& consumer) {
@@ -91,6 +162,10 @@ private:
 
     std::map<std::string, std::vector<KongEntity>> lists_;
     std::map<std::string, std::string> owners_;  // by each name that a reference may use
+    std::map<std::string, std::string> groups_;  // the same for consumer groups
+    std::set<std::string_view> settings_;        // all values in the settings of plugins
+    bool reads_groups_ = false;
+    std::size_t misshapen_at_ = 0;
 };
 
 // Two consumers with one owner would get each other's groups.
@@ -127,6 +202,10 @@ Called<> check_kong_groups(KongEntities& entities, const std::string& name) {
 }
 
 Called<std::string> kong_lines_of(KongEntities& entities, const std::string& name) {
+    if (entities.misshapen_at() > 0) {
+        return call_failure(name + ":" + std::to_string(entities.misshapen_at()) +
+                            ": Kong expects a list of objects here");
+    }
     TRY(check_kong_consumers(entities, name));
     TRY(check_kong_groups(entities, name));
     std::map<std::string, std::vector<std::string>> groups = entities.by_owner("acls", "group");
@@ -134,23 +213,32 @@ Called<std::string> kong_lines_of(KongEntities& entities, const std::string& nam
     for (auto& [owner, names] : groups)
         for (std::string& group : names) std::ranges::replace(group, '*', '_');
     std::map<std::string, std::vector<std::string>> plugins = entities.by_owner("plugins", "name");
+    std::map<std::string, std::vector<std::string>> consumer_groups;
+    entities.add_groups(plugins, consumer_groups);
     std::string out;
     std::size_t line = 1;
     for (const KongEntity& credential : entities.list("keyauth_credentials")) {
         const std::string place = name + ":" + std::to_string(credential.line) + ": ";
         const std::string token = kong_text(*credential.value, "key");
         if (token.empty()) return call_failure(place + "has no `key`" + use_admin_api);
-        // Otherwise the placeholder itself would become a working token.
-        if (token.find("${{") != token.npos || token.starts_with("{vault://"))
-            return call_failure(place + "its `key` is a placeholder, not a token" + use_admin_api);
+        if (!can_be_token(token)) {
+            return call_failure(place + "its `key` is a placeholder or other text, not a token" +
+                                use_admin_api);
+        }
         const std::string owner = entities.owner(credential);
+        if (has_placeholder(owner) || std::ranges::any_of(groups[owner], has_placeholder))
+            return call_failure(place + "its consumer or group is a placeholder" + use_admin_api);
         JsonValue row = json_object();
         add_member(row, "key", json_text(token));
         add_member(row, "consumer", json_text(owner));
         if (!groups[owner].empty()) add_member(row, "acls", json_array(groups[owner]));
         if (!plugins[owner].empty()) add_member(row, "plugins", json_array(plugins[owner]));
-        for (const JsonValue& member : credential.value->items)
-            if (!row.find(member.name)) row.items.push_back(member);
+        if (!consumer_groups[owner].empty())
+            add_member(row, "consumer_groups", json_array(consumer_groups[owner]));
+        for (const JsonValue& member : credential.value->items) {
+            const bool is_unlimited = member.name == "ttl" && member.text == "0";
+            if (!row.find(member.name) && !is_unlimited) row.items.push_back(member);
+        }
         for (; line < credential.line; ++line) out += '\n';
         out += to_json(row) + "\n";
         ++line;
@@ -181,8 +269,17 @@ Called<std::string> kong_key_lines(InputFile& file, const std::string& encoding)
     const auto documents = read_documents(text);
     if (!documents) return call_failure(name + ":" + documents.error());
     KongEntities entities;
-    for (const SourceValue& document : *documents)
+    std::set<std::string> workspaces;
+    for (const SourceValue& document : *documents) {
         entities.collect(document.value, document.lines, {});
+        if (document.value.find("_workspace"))
+            workspaces.insert(kong_text(document.value, "_workspace"));
+    }
+    if (workspaces.size() > 1) {
+        return call_failure(name +
+                            ": has several of Kong's workspaces, so one API would accept the keys "
+                            "of another; import each into its own workspace");
+    }
     return kong_lines_of(entities, name);
 }
 

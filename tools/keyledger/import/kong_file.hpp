@@ -9,9 +9,9 @@
 namespace keyledger { inline namespace tools {
 
 // Returns a line of JSON for each key-auth credential, for the import to read. It is in the line in
-// which the file has the credential, so that messages point to the right place. The consumer's ACL
-// groups and plugins become the columns `acls` and `plugins`, which stop an import until the user
-// has decided about them. No failure quotes a token.
+// which the file has the credential, so that messages point to the right place. What may restrict
+// the consumer becomes the columns `acls`, `plugins` and `consumer_groups`, which stop an import
+// until the user has decided about them. No failure quotes a token.
 Called<std::string> kong_key_lines(InputFile& file, const std::string& encoding);
 
 }}  // namespace keyledger::tools

@@ -2,6 +2,7 @@
 
 #include "ledger/base/characters.hpp"
 #include "ledger/values/token_finder.hpp"
+#include "ledger/values/token_text.hpp"
 
 #include <algorithm>
 #include <set>
@@ -85,7 +86,10 @@ LeakedLine read_leaked_line(std::string_view line) {
     if (!result.certain.empty() || !result.derived.empty()) return result;
     const std::string_view word = listed_word(line);
     const bool is_digest = trimmed(line, "\"'`,;").starts_with(digest_prefix);
-    if (is_digest || (!word.empty() && line.size() > token_bytes_max))
+    // A masked token has a message of its own.
+    const bool is_no_token =
+        word.size() >= listed_token_bytes_min && !has_mask(word) && !can_be_token(word);
+    if (is_digest || is_no_token || (!word.empty() && line.size() > token_bytes_max))
         result.form = LineForm::malformed;
     else if (!word.empty())
         result.form = word.size() < listed_token_bytes_min ? LineForm::word : LineForm::token;

@@ -1,7 +1,7 @@
 #include "tools/keyledger/settings/settings.hpp"
 
 #include "ledger/base/log_value.hpp"
-#include "tools/keyledger/input/placeholder.hpp"
+#include "ledger/values/token_text.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/settings/settings_check.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
