@@ -501,7 +501,8 @@ paths:
           in: query
           description: >-
             Only keys that were created before this time, and had no use since. A use is a check that
-            was allowed, or that only a rate limit or quota denied.
+            was allowed, or that only a rate limit or quota denied. Until an imported key is used here, its
+            `beforeImport` counts, as it does for `usedSince`, `counts` and the order by last use.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: expiresBefore
@@ -517,7 +518,7 @@ paths:
             type: boolean
         - name: rotatedBefore
           in: query
-          description: Only keys whose newest token is older than this.
+          description: Only keys whose newest token is older than this, by `beforeImport` if it was imported.
           schema:
             $ref: '#/components/schemas/TimeParameter'
         - name: sessions
@@ -541,7 +542,7 @@ paths:
           in: query
           description: |
             Only keys whose name, owner, ID or hint contains this text, or whose token begins with it. Case and
-            accents are ignored.
+            accents are ignored. The hint in `beforeImport` counts too.
           schema:
             type: string
             minLength: 1
@@ -7036,6 +7037,9 @@ paths:
 
         If the ledger may lack something that a report rests on, as after a restore, the head's `title` names the
         periods after `. Unknown: `. The report `unknown` lists them all, with `cause`, `from`, `until` and `missing`.
+
+        `dormant` and `over-age` take the old system's word for an imported key, and then give its row `accordingTo`.
+        The head's `keysWithUnknownPast` counts the imported keys that they can't judge, if there are any.
 
         In `revocations`, `refusedAfter` and `acceptedAfter` count the denied and allowed checks after the revocation,
         over all of the key's tokens and sessions. `acceptedAfterMs` says how late an allowed one was. Tokens that
@@ -15418,6 +15422,8 @@ components:
         lastUsedAt:
           $ref: '#/components/schemas/TimeOrNull'
           description: The time of the key's newest allowed check. Null if there was none.
+        beforeImport:
+          $ref: '#/components/schemas/KeyPast'
         lastLimitedAt:
           description: >-
             The last check since `lastUsedAt` that only a rate limit or quota denied. If only its day

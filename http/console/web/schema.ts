@@ -419,6 +419,7 @@ export type Key = {
   hint: string | null;
   descendants?: KeyDescendants;
   oldHash?: string;
+  beforeImport?: KeyPast;
   scopes: Scopes;
   resource: Resource | null;
   owner: string | null;
@@ -503,6 +504,12 @@ export type KeyPage = {
   items: Key[];
   counts?: ListCounts;
   nextCursor: NextCursor;
+};
+export type KeyPast = {
+  createdAt: string | null;
+  lastUsedAt: string | null;
+  neverUsed: boolean;
+  hint: string | null;
 };
 export type KeyStatus = "active" | "suspended" | "expired" | "revoked" | "pending";
 export type KeyUsage = UsageCounts & {
@@ -974,6 +981,7 @@ export type ReviewItem = {
   listedRevision: number;
   currentRevision: number;
   lastUsedAt: TimeOrNull;
+  beforeImport?: KeyPast;
   lastLimitedAt?: Time;
   createdBy: ReviewParty | null;
   decision: "keep" | "revoke" | "already_revoked" | null;

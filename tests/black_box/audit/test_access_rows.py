@@ -306,7 +306,7 @@ class RenamedAdministrator(MovedClockCase, ExportCase):
 
     def test_a_folder_of_a_newer_version_is_not_called_different(self):
         (self.folder / "more").mkdir()
-        for program in ("keyledger 0.5.0 (reports 4)", "keyledger 0.10.0 (reports 3)"):
+        for program in ("keyledger 0.5.0 (reports 5)", "keyledger 0.10.0 (reports 3)"):
             self.forge(lambda _, first, __: first.update(more="new"), program)
             said = self.check(self.folder, self.source(), status=ERROR)
             self.assertIn(f"from a newer version, {program}", said)

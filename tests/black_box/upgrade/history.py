@@ -118,6 +118,16 @@ class History:
         self.write_debts()
         if self.format >= 7:
             self.write_overage()
+        if self.format >= 8:
+            self.write_past()
+
+    def write_past(self):
+        token = self.tokens["with a past"] = f"sk_live_3ZsK-of-another-system-{self.workspace}"
+        item = {"name": "with a past", "environment": "live", "scopes": ["leads:read"]}
+        item["digest"] = "sha256:" + hashlib.sha256(token.encode()).hexdigest()
+        item |= {"createdAt": "2020-01-01", "lastUsedAt": "2021-01-01", "hint": token[:12]}
+        imported = self.ask("POST", f"{self.home}/keys:import", {"items": [item]})
+        self.ids["with a past"] = imported["items"][0]["id"]
 
     def write_workspace(self):
         environments = [

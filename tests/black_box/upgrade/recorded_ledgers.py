@@ -35,7 +35,7 @@ EVENTS_OF_FORMAT = {
     5: {"FormatRaised", "SettingsStated", "RequestAnswered", "StatementsPosted"},
     6: {"QuotaRecounted"},
 }
-NEWEST_FORMAT = 7
+NEWEST_FORMAT = 8
 # These wrongly left its keys' checks out of an account's usage.
 BEFORE_0_4_0 = "c3b1834", "ff156c8", "48c2894"
 # These are their names in exported events.

@@ -13,7 +13,7 @@ def format_of(server: Server) -> int:
 
 
 class Plain(TerminalCase):
-    expected = 7
+    expected = 8
 
     def test_it_has_that_format_from_its_second_event_on(self) -> None:
         (raised,) = self.expect(self.root.get("/v1/events?type=FormatRaised"))["items"]
@@ -46,7 +46,7 @@ class NewCluster(ClusterCase):
     voters, edges = 1, 1
 
     def test_all_nodes_have_the_format_and_one_that_cannot_is_told_why(self) -> None:
-        eventually(lambda: {format_of(node) for node in self.cluster.nodes} == {7})
+        eventually(lambda: {format_of(node) for node in self.cluster.nodes} == {8})
         with self.assertRaisesRegex(HarnessError, "node_too_old.*format_max"):
             self.cluster.add(*HELD)
 

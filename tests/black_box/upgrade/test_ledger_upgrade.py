@@ -7,7 +7,7 @@ from harness.light_edge import LightEdge, make_group
 from harness.program import eventually
 from harness.terminal import TerminalCase
 
-UPGRADE = "/v1/ledger:upgrade", {"format": 7}
+UPGRADE = "/v1/ledger:upgrade", {"format": 8}
 MOVED = "X-Ledger-Format-Moved"
 
 
@@ -27,14 +27,14 @@ class Upgrade(TerminalCase):
         bound = self.admin(["*"], resource={"kind": "workspace", "id": "system"})
         for key in bound, self.admin(["cluster:write"]):
             self.problem(self.server.client(key.token).post(*UPGRADE), 403)
-        for body in {}, {"format": 4}, {"format": 8}:
+        for body in {}, {"format": 4}, {"format": 9}:
             self.blames(self.root.post(UPGRADE[0], body), "/format")
         self.assertEqual(self.one("ledger", "upgrade", "--to", "6")["format"], 6)
         (created,) = events(self.root, "FormatRaised")
         operator = self.admin(["*"])
 
         first = self.cli("ledger", "upgrade", "--reason", "audit", token=operator.token)
-        self.assertIn("moved the ledger to format 7", first.stderr)
+        self.assertIn("moved the ledger to format 8", first.stderr)
         # The second start reads a snapshot.
         self.server.arguments = ["--snapshot-every-events", "1"]
         self.restart()
@@ -45,7 +45,7 @@ class Upgrade(TerminalCase):
             self.assertEqual((again.stdout, again.stderr), (first.stdout, ""))
         _, event = events(self.root, "FormatRaised")
         self.assertEqual((event["actor"]["id"], event["reason"]), (operator.id, "audit"))
-        since = {"format": 7, "since": created["time"], "sinceSeq": created["seq"]}
+        since = {"format": 8, "since": created["time"], "sinceSeq": created["seq"]}
         self.assertEqual(json.loads(first.stdout), since)
 
 
@@ -125,7 +125,7 @@ class Fleet(ClusterCase):
         restart_reading(6, "--format-max", "6")
         self.assertEqual(self.expect(root.post(*UPGRADE), 409)["rule"], "upgrade_unfinished")
         stated(root, 3)
-        restart_reading(7, "--trusted-proxies", "127.0.0.2/32")
+        restart_reading(8, "--trusted-proxies", "127.0.0.2/32")
         group = make_group(leader, "edges", [self.workspace(leader)])
         edge = LightEdge(leader, group, "--trusted-proxies", "127.0.0.3/32")
         self.addCleanup(edge.close)

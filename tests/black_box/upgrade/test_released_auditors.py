@@ -9,7 +9,7 @@ from upgrade.released import RELEASE, RELEASED_FORMATS, TODAY
 class TwoAuditors(PeriodCase):
     @classmethod
     def prepare_server(cls):
-        cls.server = Ledger(TODAY, 0)
+        cls.server = Ledger(TODAY.held_to(RELEASED_FORMATS[-1]), 0)
         cls.addClassCleanup(cls.server.close)
 
     def all_reports(self, program, *flags):

@@ -52,8 +52,8 @@ class Fresh:
 
 
 class FirstStart(unittest.TestCase):
-    def test_each_program_serves_a_new_ledger_of_the_other_in_its_format(self):
-        for creator, other, number in (RELEASE, TODAY, 6), (TODAY, RELEASE, 7):
+    def test_each_program_serves_a_new_ledger_of_the_other_in_a_format_that_both_read(self):
+        for creator, other, number in (RELEASE, TODAY, 6), (TODAY.held_to(7), RELEASE, 7):
             ledger = self.enterContext(contextlib.closing(Ledger(creator, 0)))
             ledger.init()
             for ledger.program in other, creator:

@@ -48,4 +48,4 @@ class MixedLightEdges(unittest.TestCase):
         self.upgrade_an_edge_of(RELEASE)
 
     def test_an_edge_is_upgraded_and_rolled_back_under_todays_voter(self):
-        self.upgrade_an_edge_of(TODAY)
+        self.upgrade_an_edge_of(TODAY.held_to(RELEASED_FORMATS[-1]))

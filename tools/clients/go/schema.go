@@ -41,6 +41,13 @@ type KeyDescendants struct {
 	Complete bool         `json:"complete"`
 }
 
+type KeyPast struct {
+	CreatedAt  string `json:"createdAt,omitempty"`
+	LastUsedAt string `json:"lastUsedAt,omitempty"`
+	NeverUsed  bool   `json:"neverUsed"`
+	Hint       string `json:"hint,omitempty"`
+}
+
 type RateLimit struct {
 	Limit  int64  `json:"limit"`
 	Window string `json:"window"`
@@ -179,6 +186,7 @@ type Key struct {
 	Hint               string                    `json:"hint,omitempty"`
 	Descendants        *KeyDescendants           `json:"descendants,omitempty"`
 	OldHash            string                    `json:"oldHash,omitempty"`
+	BeforeImport       *KeyPast                  `json:"beforeImport,omitempty"`
 	Scopes             []string                  `json:"scopes"`
 	Resource           *Resource                 `json:"resource,omitempty"`
 	Owner              string                    `json:"owner,omitempty"`

@@ -34,7 +34,7 @@ def record(routes: dict[str, Route], program: Path, recording: Recording) -> Non
         api.wait_for("readyz")
         api.call("createWorkspace", body=WORKSPACE)
         new_key(api, "Production")
-        api.show("upgradeLedger", body={"format": 7})
+        api.show("upgradeLedger", body={"format": 8})
         api.show("getCluster")
         edges(api)
         nodes(api)
@@ -61,7 +61,7 @@ def edges(api: Recorder) -> None:
 def nodes(api: Recorder) -> None:
     # The leader will call the new node, and must not reach anything else at its addresses.
     with reserved_address() as peer, reserved_address() as http:
-        node = {"id": "7290881726347110912", "peer": peer, "api": f"http://{http}", "format": 7}
+        node = {"id": "7290881726347110912", "peer": peer, "api": f"http://{http}", "format": 8}
         api.show(
             "addNode",
             201,

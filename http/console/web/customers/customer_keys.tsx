@@ -3,9 +3,10 @@
 import type { ReactElement } from 'react';
 import type { Pages } from '../pages';
 import { More } from '../parts/more';
+import { KeyHint, LastUsed } from '../parts/old_system';
 import { Table } from '../parts/table';
 import { Trouble } from '../parts/trouble';
-import { Hint, Status, When } from '../parts/words';
+import { Status } from '../parts/words';
 import { address } from '../routes';
 import { quotaOf } from '../screens/quota';
 import { may } from '../session';
@@ -61,8 +62,8 @@ export function CustomerKeys(properties: Properties): ReactElement {
               (key) => <a href={address('keys', key.id)}>{key.name ?? text.keysErased}</a>,
             ],
             [text.keysStatus, 'c3', (key) => <Status of={key} />],
-            [text.keysKey, 'c2', (key) => <Hint hint={key.hint} />],
-            [text.keysLastUsed, 'c3 fit', (key) => <When at={key.lastUsedAt} />],
+            [text.keysKey, 'c2', (key) => <KeyHint of={key} />],
+            [text.keysLastUsed, 'c3 fit', (key) => <LastUsed of={key} />],
             keys.items.some(quotaOf)
               ? [text.keyQuota, '', (key) => quotaOf(key) && <Used of={key} />]
               : undefined,

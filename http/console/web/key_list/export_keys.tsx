@@ -43,6 +43,12 @@ export function ExportKeys(of: Properties): ReactElement {
     ['quotaTotal', (key) => key.health?.quota?.total],
     ['allowedIps', (key) => key.allowedIps.join(' ')],
     ['allowedOrigins', (key) => key.allowedOrigins?.join(' ')],
+    ['oldSystemCreatedAt', (key) => key.beforeImport?.createdAt],
+    [
+      'oldSystemLastUsedAt',
+      ({ beforeImport: past }) => (past?.neverUsed ? 'never' : past?.lastUsedAt),
+    ],
+    ['oldSystemHint', (key) => key.beforeImport?.hint],
   ];
   const name = `keys-${slug}${suffixOf(of.filter ?? {})}`;
   return <Export name={name} rows={of.rows} columns={columns} />;

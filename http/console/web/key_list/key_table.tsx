@@ -1,10 +1,11 @@
 // The rows of the key list.
 
 import type { ReactElement } from 'react';
+import { KeyHint, LastUsed } from '../parts/old_system';
 import { Scopes } from '../parts/scopes';
 import { causeOf } from '../parts/status';
 import { Table, type Column } from '../parts/table';
-import { Hint, Status, When } from '../parts/words';
+import { Status, When } from '../parts/words';
 import { address, pastMoment } from '../routes';
 import { scopesInForce } from '../scopes';
 import type { Selection } from '../selection';
@@ -37,7 +38,7 @@ export function KeyTable({ workspace, keys, busy, sorting, selection }: Properti
   ];
   const access = (key: Key): ReactElement => (
     <>
-      <Hint hint={key.hint} />
+      <KeyHint of={key} />
       <span className="access">
         <span className="tag" title={text.keysEnvironment}>
           {key.environment}
@@ -63,7 +64,7 @@ export function KeyTable({ workspace, keys, busy, sorting, selection }: Properti
           [text.keysStatus, 'fit', healthCell],
           [text.keysKey, 'fit', access],
           pastMoment() ? undefined : week,
-          [text.keysLastUsed, 'named time', (key) => <When at={key.lastUsedAt} />, '-lastUsed'],
+          [text.keysLastUsed, 'named time', (key) => <LastUsed of={key} />, '-lastUsed'],
           [text.newKeyExpires, 'named time', (key) => <When at={key.expiresAt} />, 'expires'],
         ]}
       />

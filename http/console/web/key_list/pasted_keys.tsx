@@ -4,6 +4,7 @@ import { useEffect, useRef, useState, type ReactElement } from 'react';
 import { CopyButton } from '../parts/copy';
 import { More } from '../parts/more';
 import { Trouble } from '../parts/trouble';
+import { lastUseOf } from '../past';
 import { useSelection } from '../selection';
 import { may } from '../session';
 import { useSorted } from '../sorting';
@@ -23,7 +24,7 @@ interface Properties {
 
 const orders = {
   name: (key: Key) => key.name ?? '',
-  lastUsed: (key: Key) => (key.lastUsedAt ? Date.parse(key.lastUsedAt) : 0),
+  lastUsed: (key: Key) => Date.parse(lastUseOf(key) ?? '') || 0,
   expires: (key: Key) => (key.expiresAt ? Date.parse(key.expiresAt) : Number.MAX_VALUE),
 };
 

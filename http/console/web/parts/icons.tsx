@@ -70,7 +70,7 @@ const groove = 'M17 5.2h26v.7H17z';
 // key is not cut yet.
 export function Cut({ hint, large }: { hint: string | null; large?: boolean }): ReactElement {
   const teeth = [...(hint ?? '')]
-    .slice(0, 8)
+    .slice(-8)
     .map((letter, index) => `L${15 + 4 * index} ${12 - ((letter.codePointAt(0) ?? 0) % 6)}h3`);
   const blade = hint ? `M13 4v8${teeth.join('')}L49 7l-3-3z` : 'M13 4v8h33L49 7l-3-3z';
   return (

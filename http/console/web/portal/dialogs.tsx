@@ -4,6 +4,7 @@ import { useState, type ReactElement } from 'react';
 import { Dialog } from '../parts/dialog';
 import { SelectField } from '../parts/select';
 import { Hint, When } from '../parts/when';
+import { lastUseOf } from '../past';
 import { useReading, useWriting } from '../reading';
 import type { Key, KeyAndToken } from '../types';
 import { span } from './meter';
@@ -19,7 +20,7 @@ interface Properties {
 // Read again, since the list may be older than the key's first use. `then` follows if it was used.
 function LastUse({ of, then }: { of: Key; then?: string }): ReactElement | null {
   const { body } = useReading<Key>(`keys/${of.id}`);
-  const at = (body ?? of).lastUsedAt;
+  const at = lastUseOf(body ?? of);
   if (!at) return body && <>{text.dialogs.neverUsed}</>;
   return (
     <>

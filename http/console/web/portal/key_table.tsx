@@ -5,6 +5,7 @@ import { Facts } from '../parts/facts';
 import { Icon } from '../parts/icons';
 import { TableLayout, type Column } from '../parts/table_layout';
 import { Hint, When } from '../parts/when';
+import { hintOf, lastUseOf } from '../past';
 import { limitedScopes, withheldFrom } from '../scopes';
 import type { Key, KeyAndToken } from '../types';
 import { Deadline, type Cap } from './meter';
@@ -55,7 +56,7 @@ export function KeyTable({ session, keys, busy, start }: Properties): ReactEleme
       '',
       (key) => <Scopes {...scopesOf(key, session)} />,
     ],
-    [text.list.lastUsed, 'fit named', (key) => <When at={key.lastUsedAt} />],
+    [text.list.lastUsed, 'fit named', (key) => <When at={lastUseOf(key)} />],
     [null, 'fit acts', (key) => <Actions of={key} {...{ session, start }} />],
   ];
   return (
@@ -86,7 +87,7 @@ function Name({ of, isOpen, toggle, session }: NameProperties): ReactElement {
         <span>{nameOf(of)}</span>
       </button>
       <div className="under muted">
-        <Hint hint={of.hint} />
+        <Hint hint={hintOf(of)} />
         {session.environments.length > 1 && <span className="tag">{of.environment}</span>}
         {isFree(of, session) && <span className="tag">{text.quota.free}</span>}
         <Status {...{ of, session }} />
@@ -222,7 +223,7 @@ function Details({ of, session }: { of: Key; session: Session }): ReactElement {
       <Facts
         className="across"
         of={[
-          [text.details.created, <When at={of.createdAt} />],
+          [text.details.created, <When at={of.beforeImport?.createdAt ?? of.createdAt} />],
           of.rotatedAt !== null && [text.details.renewed, <When at={of.rotatedAt} />],
           [text.details.expires, <When at={of.expiresAt} />],
           of.allowedOrigins && [text.quota.origins, of.allowedOrigins.join(', ')],

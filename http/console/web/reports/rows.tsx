@@ -6,6 +6,7 @@ import { readFilter } from '../audit/read_filter';
 import { changeOf } from '../parts/change';
 import { Facts } from '../parts/facts';
 import { More } from '../parts/more';
+import { OldSystem } from '../parts/old_system';
 import { EmptyScopes, Scope } from '../parts/scopes';
 import { KeyLink } from '../parts/subject';
 import { Table, type Column } from '../parts/table';
@@ -40,6 +41,12 @@ function plain(value: unknown): string {
   return value && typeof value === 'object' ? JSON.stringify(value) : String(value ?? '');
 }
 
+function toldByOldSystem(row: Row, field: FieldName): unknown {
+  if (field === 'createdAt') return row.oldSystemCreatedAt ?? undefined;
+  if (field === 'lastUsedAt' && !row.lastUsedAt) return row.oldSystemLastUsedAt ?? undefined;
+  return field.endsWith('Days') && row.accordingTo ? row[field] : undefined;
+}
+
 export function cellOf(row: Row, field: FieldName, asOf?: Head['asOf']): ReactNode {
   const value = row[field];
   const words = plain(value);
@@ -49,6 +56,15 @@ export function cellOf(row: Row, field: FieldName, asOf?: Head['asOf']): ReactNo
       <>
         {text.reportUnknown} {least ? `(≥ ${words ? date(words) : plain(least)})` : ''}
         <span className="muted small second">{plain(row.unknown)}</span>
+      </>
+    );
+  }
+  const told = toldByOldSystem(row, field);
+  if (told !== undefined) {
+    return (
+      <>
+        {cellOf({ [field]: told === 'never' ? null : told }, field)}
+        <OldSystem />
       </>
     );
   }
@@ -148,8 +164,9 @@ function AllFields({ row }: { row: Row }): ReactElement {
   );
 }
 
-function gapsOf(kind: Kind, { remark, proof, title }: Head = {}): string[] {
+function gapsOf(kind: Kind, { remark, proof, title, keysWithUnknownPast }: Head = {}): string[] {
   const gaps: string[] = [];
+  if (keysWithUnknownPast) gaps.push(text.reportUnknownPast(keysWithUnknownPast));
   if (remark && kind.name === 'access-log') gaps.push(text.reportLacksReads);
   if (kind.name === 'revocations' && title?.includes('may repeat a lost one')) {
     gaps.push(text.reportMayRepeat);
@@ -167,7 +184,8 @@ export function Rows({ kind, asked }: { kind: Kind; asked: Asked }): ReactElemen
   const [opened, setOpened] = useState<Row | null>(null);
   const orders: Record<string, (row: Row) => string | number> = {};
   for (const field of kind.fields) {
-    orders[field] = (row) => (isNumber(field) ? Number(row[field]) : plain(row[field]));
+    orders[field] = (row) =>
+      isNumber(field) ? Number(row[field]) : plain(toldByOldSystem(row, field) ?? row[field]);
   }
   const [sorted, sorting] = useSorted(rows, orders);
   // Sorting a part of a report would suggest that its top rows are those of the whole.

@@ -11,6 +11,7 @@ export type Format = 'csv' | 'excel' | 'json' | 'ndjson';
 export interface Head {
   title?: string;
   remark?: string;
+  keysWithUnknownPast?: number;
   proof?: { withUses: boolean; removed?: { checks: number; until: number } };
   asOf?: { seq: number; time: string };
 }

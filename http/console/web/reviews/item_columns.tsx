@@ -2,6 +2,7 @@
 
 import type { ReactElement } from 'react';
 import type { CsvColumn } from '../csv';
+import { LastUsed } from '../parts/old_system';
 import { Scopes } from '../parts/scopes';
 import type { Column } from '../parts/table';
 import { When } from '../parts/words';
@@ -10,7 +11,7 @@ import { may, session } from '../session';
 import { text } from '../text';
 import type { ReviewItem } from '../types';
 import { effectiveScopes } from './effective';
-import { heldScopes, lastUse, signs, type Circumstances } from './rules';
+import { heldScopes, lastUse, signs, withLimited, type Circumstances } from './rules';
 import { Party } from './summary';
 
 // The key opens in another tab, so that this one keeps its filter and selection.
@@ -71,7 +72,7 @@ export function itemColumns(given: Circumstances): Column<ReviewItem>[] {
     [text.keysName, 'c2 wide', name, 'name'],
     [text.keysOwner, 'c2 wide', (item) => item.owner, 'owner'],
     [text.keysScopes, 'c2 wide', (item) => scopes(item, given)],
-    [text.keysLastUsed, 'c2 fit named', (item) => <When at={lastUse(item)} />, 'lastUsed'],
+    [text.keysLastUsed, 'c2 fit named', (item) => <LastUsed of={withLimited(item)} />, 'lastUsed'],
     [text.keyCreated, 'c2 wide named', created, '-created'],
     [text.reviewDecision, 'c2', decision],
   ];

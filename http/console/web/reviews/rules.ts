@@ -1,5 +1,6 @@
 // What a reviewer should notice about a key, and which decisions are still open for it.
 
+import { lastUseOf } from '../past';
 import { hasWords } from '../search';
 import type { ReviewItem } from '../types';
 
@@ -17,11 +18,18 @@ export const heldScopes = (item: ReviewItem): string[] =>
   item.effective?.flatMap((grant) => grant.scopes) ?? item.scopes;
 
 // A client that only a limit stops still depends on its key.
-export const lastUse = (item: ReviewItem): string | null => item.lastLimitedAt ?? item.lastUsedAt;
+export const withLimited = (item: ReviewItem): ReviewItem => ({
+  ...item,
+  lastUsedAt: item.lastLimitedAt ?? item.lastUsedAt,
+});
+export const lastUse = (item: ReviewItem): string | null => lastUseOf(withLimited(item));
+
+const idleSince = ({ beforeImport: past, createdAt }: ReviewItem): string =>
+  (past?.neverUsed && past.createdAt) || createdAt;
 
 export const signs = {
   unused: (item: ReviewItem, { now }: Circumstances) =>
-    Date.parse(lastUse(item) ?? item.createdAt) < now - 90 * day,
+    Date.parse(lastUse(item) ?? idleSince(item)) < now - 90 * day,
   never: (item: ReviewItem) => !lastUse(item),
   full: (item: ReviewItem, { emptyIsAll }: Circumstances) =>
     !item.limitedTo &&

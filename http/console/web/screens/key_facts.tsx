@@ -3,6 +3,7 @@
 import type { ReactElement } from 'react';
 import { useKey } from '../names';
 import { Facts } from '../parts/facts';
+import { LastUsed, OldSystem } from '../parts/old_system';
 import { Scopes } from '../parts/scopes';
 import { KeyLink } from '../parts/subject';
 import { When } from '../parts/words';
@@ -100,8 +101,22 @@ export function KeyFacts({ item, workspace, onOpen, onMetadata }: Properties): R
             <pre className="code">{JSON.stringify(item.metadata, null, 2)}</pre>,
           ],
           !!item.oldHash && [text.keyOldHash, item.oldHash],
-          isKey && [text.keysLastUsed, <When at={item.lastUsedAt} />],
-          [text.keyCreated, <When at={item.createdAt} />],
+          !!item.beforeImport?.hint && [
+            text.keyOldHint,
+            <>
+              <span className="mono">{item.beforeImport.hint}</span>
+              <OldSystem />
+            </>,
+          ],
+          isKey && [text.keysLastUsed, <LastUsed of={item} />],
+          !!item.beforeImport?.createdAt && [
+            text.keyCreated,
+            <>
+              <When at={item.beforeImport.createdAt} />
+              <OldSystem />
+            </>,
+          ],
+          [item.beforeImport ? text.keyImported : text.keyCreated, <When at={item.createdAt} />],
           [text.keyId, <span className="mono">{item.id}</span>],
         ]}
       />

@@ -250,6 +250,7 @@ export const text = {
   keysOwner: t('Owner', 'Propietario'),
   keysScopes: t('Scopes', 'Permisos'),
   keysLastUsed: t('Last used', 'Último uso'),
+  keysOldSystem: t('according to the old system', 'según el sistema anterior'),
   keysFullAccess: t('Full access', 'Acceso total'),
   keysNoScopes: t('None', 'Ninguno'),
   keysErased: t('Name erased', 'Nombre borrado'),
@@ -832,6 +833,8 @@ export const text = {
       `Created by the portal for the keys of ${owner}`,
       `Creada por el portal para las claves de ${owner}`,
     ),
+  keyOldHint: t('Imported token', 'Token importado'),
+  keyImported: t('Imported', 'Importada'),
   keyOldHash: t('Imported hash', 'Hash importado'),
   keyOrigins: t('Allowed origins', 'Orígenes permitidos'),
   keyOriginsHelp: t(
@@ -3214,6 +3217,11 @@ export const text = {
     'Events may be missing: you can’t see gaps from one workspace.',
     'Pueden faltar eventos: las lagunas no se ven desde un espacio de trabajo.',
   ),
+  reportUnknownPast: (value: number) =>
+    t(
+      `Not judged: ${count(value, 'imported key', 'imported keys')} whose past is unknown.`,
+      `Sin evaluar: ${count(value, 'clave importada', 'claves importadas')} de pasado desconocido.`,
+    ),
   reportMayRepeat: t(
     'A revocation after a restore may repeat a lost one. ' +
       'Its counts then omit the checks in between.',

@@ -40,6 +40,13 @@ class KeyDescendants(TypedDict):
     complete: bool
 
 
+class KeyPast(TypedDict):
+    createdAt: str | None
+    lastUsedAt: str | None
+    neverUsed: bool
+    hint: str | None
+
+
 class RateLimit(TypedDict):
     limit: int
     window: str
@@ -186,6 +193,7 @@ class Key(TypedDict):
     hint: str | None
     descendants: NotRequired[KeyDescendants]
     oldHash: NotRequired[str]
+    beforeImport: NotRequired[KeyPast]
     scopes: list[str]
     resource: Resource | None
     owner: str | None

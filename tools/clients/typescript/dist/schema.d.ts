@@ -178,6 +178,7 @@ export type Key = {
 	hint: string | null;
 	descendants?: KeyDescendants;
 	oldHash?: string;
+	beforeImport?: KeyPast;
 	scopes: Scopes;
 	resource: Resource | null;
 	owner: string | null;
@@ -246,6 +247,12 @@ export type KeyHealth = {
 export type KeyId = string;
 export type KeyNamedLimits = {
 	[key: string]: NamedLimitPatch & NamedLimitUse;
+};
+export type KeyPast = {
+	createdAt: string | null;
+	lastUsedAt: string | null;
+	neverUsed: boolean;
+	hint: string | null;
 };
 export type KeyPatch = {
 	name?: string;
