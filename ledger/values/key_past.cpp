@@ -7,8 +7,6 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-// Stands for what a hint leaves out between the start and the end of its token.
-constexpr std::string_view old_hint_gap = "...";
 constexpr std::size_t telling_characters = 4;
 // No text in UTF-8 has this byte, and the index doesn't skip it as it does punctuation.
 constexpr char old_hint_mark = '\xFF';

@@ -23,6 +23,9 @@ struct KeyPast {
     friend bool operator==(const KeyPast&, const KeyPast&) = default;
 };
 
+// Stands for what a hint leaves out between the start and the end of its token.
+inline constexpr std::string_view old_hint_gap = "...";
+
 // What is kept of the text by which another system showed a token, such as "sk_live_3ZsK" or
 // "sk-****wxyz": its label, and no more other characters than a minted token's hint has. The log
 // can't erase a hint and holds the digest beside it, so a longer one would help to guess the token.
