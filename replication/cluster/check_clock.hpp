@@ -11,7 +11,7 @@
 
 namespace keyledger { inline namespace replication {
 
-// One thread calls follow(); any thread may read the time.
+// One thread sets it; any thread may read the time.
 class CheckClock final : public Clock {
 public:
     using Steady = std::chrono::steady_clock;
@@ -19,12 +19,14 @@ public:
     Timestamp now() const override { return at(Steady::now()); }
     Timestamp at(Steady::time_point moment) const;
 
-    void follow(const Clock& source);
+    // From now on it shows no earlier time, even if its source does.
+    void stay_after(Timestamp time) { earliest_.store(time, std::memory_order_relaxed); }
     // The source showed `reading` at some moment between `before` and `after`.
     void follow(Steady::time_point before, Timestamp reading, Steady::time_point after);
 
 private:
     std::atomic<Steady::duration> offset_{Steady::duration::min()};
+    std::atomic<Timestamp> earliest_{Timestamp::min()};
 };
 
 }}  // namespace keyledger::replication

@@ -1,5 +1,6 @@
 #include "replication/cluster/clock_keeper.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -19,9 +20,11 @@ ClockKeeper::ClockKeeper(Replica& replica, NodeId self, const Clock& wall, const
       boot_(boot),
       election_timeout_(election_timeout),
       watch_(self, timeouts_heard * election_timeout),
+      ledger_time_(guard.ledger_time),
       guard_(std::move(guard)) {
     believe(wall.now(), boot.now());
-    check_clock_.follow(*this);
+    raise_floor(boot.now());
+    set_check_clock();
 }
 
 ClockReading ClockKeeper::reading() const {
@@ -30,9 +33,34 @@ ClockReading ClockKeeper::reading() const {
 }
 
 Timestamp ClockKeeper::now() const {
+    const Timestamp floor = floor_.at(boot_.now());
+    return std::max(believed_wall(), floor);
+}
+
+Timestamp ClockKeeper::believed_at(BootTime boot) const {
+    return Timestamp(believed_.load() + since_boot(boot));
+}
+
+Timestamp ClockKeeper::believed_wall() const {
     const Timestamp wall = wall_.now();
-    const Timestamp expected(believed_.load() + since_boot(boot_.now()));
+    const Timestamp expected = believed_at(boot_.now());
     return std::chrono::abs(wall - expected) <= clocks_apart_max ? wall : expected;
+}
+
+// A node that started with a wrong clock has decided nothing by it, so it may forget that time.
+void ClockKeeper::raise_floor(BootTime boot) {
+    constexpr Duration rounding{2};  // must not put the floor ahead of a wall clock that runs on
+    if (is_confirmed_) floor_.raise(believed_at(boot) - rounding, boot);
+    floor_.raise(ledger_time_(), boot);
+}
+
+// While the floor is ahead, the time of checks advances with each step, which spares them its sum.
+void ClockKeeper::set_check_clock() {
+    const Timestamp floor = floor_.at(boot_.now());
+    const CheckClock::Steady::time_point before = CheckClock::Steady::now();
+    const Timestamp wall = believed_wall();
+    if (floor > wall) check_clock_.stay_after(floor);
+    check_clock_.follow(before, wall, CheckClock::Steady::now());
 }
 
 bool ClockKeeper::stepped() {
@@ -47,9 +75,13 @@ bool ClockKeeper::stepped() {
     // With too few readings of its own, a node uses what the last leader reported.
     const bool is_off = !is_good && (own != ClockVerdict::unknown || (is_refused_ && !leads));
     if (std::exchange(is_off_, is_off) != is_off) replica_.stand_back(is_off);
-    if (!is_off) believe(wall, boot);
+    raise_floor(boot);
+    if (!is_off) {
+        believe(wall, boot);
+        is_confirmed_ = is_good;
+    }
     note_majority_jump(boot);
-    check_clock_.follow(*this);
+    set_check_clock();
     if (leads) hand_over(voters);
     return leads && is_good;
 }

@@ -10,11 +10,13 @@
 #include "replication/cluster/clock_jumps.hpp"
 #include "replication/cluster/clock_watch.hpp"
 #include "replication/cluster/jump_guard.hpp"
+#include "replication/cluster/time_floor.hpp"
 #include "replication/leases/boot_clock.hpp"
 #include "replication/raft/replica.hpp"
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 
 namespace keyledger { inline namespace replication {
 
@@ -25,7 +27,7 @@ public:
                 Duration election_timeout, JumpGuardSettings guard = {});
 
     // The wall clock for what the node decides. Where that was set since the last step it is not
-    // believed yet: time goes on as before.
+    // believed yet: time goes on as before. It never goes back (see TimeFloor).
     const Clock& ledger_clock() const { return *this; }
     // The same as of the last step, going on by the monotonic clock: for checks, which ask for the
     // time a million times a second. A jump of the wall clock never reaches them.
@@ -55,6 +57,10 @@ public:
 
 private:
     Timestamp now() const override;
+    Timestamp believed_at(BootTime boot) const;
+    Timestamp believed_wall() const;
+    void raise_floor(BootTime boot);
+    void set_check_clock();
     void believe(Timestamp wall, BootTime boot);
     void note_majority_jump(BootTime boot);
     void hand_over(const std::vector<NodeId>& voters);
@@ -65,13 +71,17 @@ private:
     const BootClock& boot_;
     const Duration election_timeout_;
     ClockWatch watch_;
+    const std::function<Timestamp()> ledger_time_;
     JumpGuard guard_;
     ClockJumps jumps_;
     std::optional<Timestamp> agreed_at_boot_;  // the time of most voters, minus the boot clock
     bool is_refused_ = false, is_off_ = false;
     // The wall clock when the boot clock was at zero, as of the last step at which it was good.
     std::atomic<Duration> believed_;
-    CheckClock check_clock_;
+    bool is_confirmed_ = false;  // whether most voters agreed with `believed_`
+    TimeFloor floor_;
+    // Every check reads it, and most steps write the members above.
+    alignas(64) CheckClock check_clock_;
 };
 
 }}  // namespace keyledger::replication

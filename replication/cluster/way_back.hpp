@@ -23,7 +23,7 @@ inline constexpr std::string_view held_jump_advice =
 // ahead.
 inline std::string way_back(Timestamp now) {
     return "if this clock is behind, correct it. If it is right, another clock ran ahead, and "
-           "limits and expiry pause until this clock reaches the ledger's time. To return to the "
+           "the ledger's time runs at half speed until this clock reaches it. To return to the "
            "state before that, without the changes made since: stop all nodes, then keyledger "
            "backup --data DIR --to COPY --with-log-key && keyledger restore --from COPY --data NEW "
            "--until " +
