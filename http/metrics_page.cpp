@@ -229,6 +229,9 @@ void add_disk(MetricsPage& page, const MetricsSources& sources) {
     page.gauge("keyledger_oldest_write_seconds",
                "Age of the ledger's oldest unfinished write or sync, in seconds.",
                std::chrono::duration<double>(disk.oldest_write).count());
+    page.gauge("keyledger_last_sync_seconds",
+               "Time that the ledger's latest sync took, in seconds.",
+               std::chrono::duration<double>(sources.last_sync).count());
     if (disk.size_bytes == 0) return;
     page.gauge("keyledger_disk_free_bytes",
                "Free space on the disk of the data directory, in bytes.",

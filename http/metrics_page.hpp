@@ -41,6 +41,7 @@ struct MetricsSources {
     bool quarantined = false;
     const Cluster* cluster = nullptr;  // null in quarantine, and so is the next one
     const SyncTimes* syncs = nullptr;
+    Duration last_sync{};
     std::vector<CertificateInUse> certificates = {};
     std::vector<WitnessState> witnesses = {};
     DiskSpace disk = {};

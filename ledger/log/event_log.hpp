@@ -156,7 +156,13 @@ public:
     using RowSink =
         std::function<void(Family family, std::string_view key, std::string_view value)>;
     virtual Result<void, LogFault> ingest(const std::function<void(const RowSink& sink)>& rows) = 0;
-    // The same for rows that come one by one. By default they gather in memory for `ingest`.
+    // The same for a few megabytes, but durable only with the next sync. It costs more for each
+    // row, and never makes other writes wait for the disk.
+    virtual Result<void, LogFault> put_beside(
+        const std::function<void(const RowSink& sink)>& rows) {
+        return ingest(rows);
+    }
+    // `ingest` for rows that come one by one. By default they gather in memory for `ingest`.
     virtual std::unique_ptr<Ingestion> begin_ingestion();
     // Deletes the files that have only rows with `first <= key <= last`. That holds up no write,
     // and is far cheaper than `erase`, which must follow if rows are left. Any thread.

@@ -251,6 +251,24 @@ Result<void, LogFault> RocksdbLog::ingest(const std::function<void(const RowSink
     return ingestion->finish();
 }
 
+Result<void, LogFault> RocksdbLog::put_beside(
+    const std::function<void(const RowSink& sink)>& rows) {
+    RocksdbWrites writes(state_->columns);
+    rows([&](Family family, std::string_view key, std::string_view value) {
+        writes.add({family, std::string(key), std::string(value)});
+    });
+    rocksdb::DB& database = *state_->database;
+    rocksdb::Status status = database.Write(unsynced_write(), &writes.all());
+    // RocksDB delays all writes once three full buffers wait for the disk, so this one waits first.
+    for (rocksdb::ColumnFamilyHandle* const column : state_->columns) {
+        std::uint64_t full = 0;
+        database.GetIntProperty(column, rocksdb::DB::Properties::kNumImmutableMemTable, &full);
+        if (status.ok() && full >= 2) status = database.Flush(rocksdb::FlushOptions(), column);
+    }
+    if (status.ok()) return {};
+    return fault_of("write to", state_->options.directory, status);
+}
+
 std::unique_ptr<Ingestion> RocksdbLog::begin_ingestion() {
     return ingestion_into(*state_->database, state_->columns, state_->options.directory);
 }

@@ -88,6 +88,8 @@ public:
                            visit) const override;
     Result<void, LogFault> put(const std::vector<Row>& rows) override;
     Result<void, LogFault> ingest(const std::function<void(const RowSink& sink)>& rows) override;
+    Result<void, LogFault> put_beside(
+        const std::function<void(const RowSink& sink)>& rows) override;
     std::unique_ptr<Ingestion> begin_ingestion() override;
     Result<void, LogFault> delete_files(Family family, std::string_view first,
                                         std::string_view last) override;

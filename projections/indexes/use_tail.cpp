@@ -186,6 +186,22 @@ void record_paid_units(std::vector<RecordedUse>& parts, const UseRow& row, std::
     }
 }
 
+Result<void, LogFault> write_blocks(EventLog& log, decltype(&EventLog::ingest) write, UseTail& tail,
+                                    const UseTail::Blocks& blocks) {
+    if (blocks.empty()) return {};
+    const std::uint64_t end = blocks.back()->uses.back().seq + 1;
+    std::vector<RecordedUse> uses = by_key(blocks);
+    const bool lists_uses = may_have_use_lists(log);
+    auto written = (log.*write)([&](const EventLog::RowSink& sink) {
+        RowWriter writer(sink, lists_uses);
+        each_key(uses, [&](std::span<RecordedUse> key) { writer.write_history(key); });
+        each_key(uses, [&](std::span<RecordedUse> key) { writer.write_usage(key); });
+        sink(Family::meta, uses_end_row, use_rows_end_row(end).value);
+    });
+    if (written) tail.drop_before(end);
+    return written;
+}
+
 }  // namespace
 
 const std::string* lasting_environment(const std::string& name) {
@@ -335,19 +351,18 @@ Row use_rows_end_row(std::uint64_t end) {
 }
 
 Result<void, LogFault> write_use_rows(EventLog& log, UseTail& tail) {
+    return write_blocks(log, &EventLog::ingest, tail, tail.blocks());
+}
+
+Result<void, LogFault> write_use_rows_in_slices(EventLog& log, UseTail& tail) {
+    constexpr std::ptrdiff_t slice_blocks = 2;
     const UseTail::Blocks blocks = tail.blocks();
-    if (blocks.empty()) return {};
-    const std::uint64_t end = blocks.back()->uses.back().seq + 1;
-    std::vector<RecordedUse> uses = by_key(blocks);
-    const bool lists_uses = may_have_use_lists(log);
-    auto written = log.ingest([&](const EventLog::RowSink& sink) {
-        RowWriter writer(sink, lists_uses);
-        each_key(uses, [&](std::span<RecordedUse> key) { writer.write_history(key); });
-        each_key(uses, [&](std::span<RecordedUse> key) { writer.write_usage(key); });
-        sink(Family::meta, uses_end_row, use_rows_end_row(end).value);
-    });
-    if (written) tail.drop_before(end);
-    return written;
+    for (auto first = blocks.begin(); first != blocks.end();) {
+        const auto last = std::ranges::next(first, slice_blocks, blocks.end());
+        TRY(write_blocks(log, &EventLog::put_beside, tail, UseTail::Blocks(first, last)));
+        first = last;
+    }
+    return {};
 }
 
 }}  // namespace keyledger::projections

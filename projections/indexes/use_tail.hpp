@@ -147,5 +147,7 @@ Row use_rows_end_row(std::uint64_t end);
 // Writes the rows of all that the tail has, and the new end, and drops it from the tail. By one
 // thread at a time, any.
 Result<void, LogFault> write_use_rows(EventLog& log, UseTail& tail);
+// The same in many small writes, none of which makes commits wait for the disk.
+Result<void, LogFault> write_use_rows_in_slices(EventLog& log, UseTail& tail);
 
 }}  // namespace keyledger::projections

@@ -92,7 +92,7 @@ void RaftCommitLog::do_job(const DiskJob& job) {
 void RaftCommitLog::note_sync(Steady::time_point began) {
     const Steady::duration time = Steady::now() - began;
     sync_times_.add(std::chrono::duration_cast<std::chrono::microseconds>(time));
-    was_sync_long_ = time >= disk_slow_after;
+    last_sync_ = std::chrono::floor<Duration>(time);
 }
 
 void RaftCommitLog::report(Result<void, LogFault> status, void (Replica::*ended)()) {
@@ -110,7 +110,7 @@ Duration RaftCommitLog::oldest_write() const {
 }
 
 bool RaftCommitLog::is_disk_slow() const {
-    return was_sync_long_ || oldest_write() >= disk_slow_after;
+    return std::max(last_sync(), oldest_write()) >= disk_slow_after;
 }
 
 // Ticks that a long batch held up are not made up for: others spoke meanwhile, and what they said

@@ -64,7 +64,9 @@ public:
     void wait_until_durable() const { replica_.disk_progress().wait_until_durable(); }
     // The age of the oldest unfinished write or sync; zero if there is none. Any thread.
     Duration oldest_write() const;
-    // Whether work that stops all writes for a few syncs had better wait. Any thread.
+    // How long the latest sync took. Any thread.
+    Duration last_sync() const { return last_sync_; }
+    // Whether stopping all writes for a few syncs could cost the node its lease. Any thread.
     bool is_disk_slow() const;
     // Any thread.
     const SyncTimes& sync_times() const { return sync_times_; }
@@ -94,7 +96,7 @@ private:
     bool is_run_posted_ = false, stopping_ = false, is_held_ = false;
 
     SyncTimes sync_times_;
-    std::atomic<bool> was_sync_long_{false};  // the latest one
+    std::atomic<Duration> last_sync_{};
     // Of those under way, and otherwise in the far future.
     std::atomic<Steady::time_point> write_began_ = Steady::time_point::max();
     std::atomic<Steady::time_point> sync_began_ = Steady::time_point::max();

@@ -21,7 +21,7 @@ public:
     // Before `start`: how many bytes it may write now. What it holds back is in the events, and a
     // start reads it from there. Without it, there is room for all.
     void set_room(std::function<std::uint64_t()> room) { room_ = std::move(room); }
-    // Before `start`: while this says so, only many rows are worth writing.
+    // Before `start`: while this says so, it writes without making commits wait for syncs.
     void set_is_disk_slow(std::function<bool()> is_slow) { is_disk_slow_ = std::move(is_slow); }
 
     void start();

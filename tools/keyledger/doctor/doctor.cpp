@@ -133,6 +133,14 @@ std::vector<Finding> look_at_metrics(const AskedServer& server, const HttpAnswer
     }
     if (auto stall = judge_oldest_write(gauged_time(answer, "keyledger_oldest_write_seconds")))
         findings.push_back(std::move(*stall));
+    // A single sync on a busy machine may take a tenth of a second.
+    constexpr milliseconds last_sync_slow{250};
+    if (const auto sync = gauged_time(answer, "keyledger_last_sync_seconds");
+        sync >= last_sync_slow)
+        findings.push_back({Health::warn, "disk, server",
+                            "its latest sync took " + std::to_string(sync.count()) + " ms",
+                            "every change waits for the disk; move the data directory to a faster "
+                            "one"});
     const auto free =
         static_cast<std::uint64_t>(gauge_of(answer.body, "keyledger_disk_free_bytes").value_or(0));
     if (gauge_of(answer.body, "keyledger_disk_level").value_or(0) > 0) {

@@ -191,6 +191,7 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
                              member_ == nullptr,
                              member_.get(),
                              member_ ? &member_->commit_log().sync_times() : nullptr,
+                             member_ ? member_->commit_log().last_sync() : Duration(),
                              certificates(),
                              witnesses_ ? witnesses_->states() : std::vector<WitnessState>(),
                              this->disk(),
