@@ -174,6 +174,10 @@ bool Application::refuse_data(DataRoute route, Exchange& exchange) const {
         answer_unavailable(exchange, ApiError::quarantined);
         return true;
     }
+    if (handlers_.node.is_stray.load(std::memory_order_relaxed) && route != DataRoute::errors) {
+        answer_unavailable(exchange, ApiError::stale);
+        return true;
+    }
     if (!takes_json(route) || has_body_type(exchange.request, json_content_type)) return false;
     answer_problem(exchange, ApiError::unsupported_media_type);
     return true;

@@ -77,6 +77,8 @@ public:
     void set_self_revocation(bool allowed) { self_revocation_ = allowed; }
     SsoHandlers& sso() { return handlers_.sso; }
     JobHandlers& jobs() { return handlers_.jobs; }
+    // While its `join` leads to another ledger, a node isn't ready and refuses checks. Any thread.
+    void set_stray(bool is_stray) { handlers_.node.is_stray.store(is_stray); }
     // From now on /readyz says 503: a load balancer sends no more.
     void set_stopping() { handlers_.node.stopping.store(true); }
     // After the HTTP threads have ended, and before the server is destroyed.

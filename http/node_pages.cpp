@@ -86,10 +86,12 @@ void show_readiness(const NodeFacts& node, Exchange& exchange) {
     const bool serving = !node.stopping.load();
     const ReadLeaseHolder* holder = exchange.cluster ? exchange.cluster : exchange.read_leases;
     const bool current = !holder || holder->is_current();
+    const bool stray = node.is_stray.load();
     const bool ready =
-        whole && serving && (current || is_ready_while_stale(node, *holder, required));
+        whole && serving && !stray && (current || is_ready_while_stale(node, *holder, required));
     const std::string_view word = !whole     ? "quarantined"
                                   : !serving ? "stopping"
+                                  : stray    ? "other_ledger"
                                   : !ready   ? "stale"
                                              : "ready";
     // A disk that is nearly full or stalled is no reason to send checks elsewhere, or to start
@@ -106,7 +108,7 @@ void show_readiness(const NodeFacts& node, Exchange& exchange) {
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("ready", ready);
-    if (whole && serving && !current && exchange.cluster) {
+    if (whole && serving && !stray && !current && exchange.cluster) {
         const ClusterStatus cluster = exchange.cluster->status();
         // It may have become current again since.
         writer.field("reason", to_text(cluster.stale.value_or(StaleReason::catching_up)));

@@ -17,7 +17,7 @@ class EdgeHoldings;
 
 namespace keyledger { inline namespace http {
 
-// What the pages show. Only `stopping` changes after the server has started.
+// What the pages show. Only the atomic members change after the server has started.
 struct NodeFacts {
     const Tables& tables;
     std::function<std::string()> metrics{};
@@ -27,6 +27,7 @@ struct NodeFacts {
     std::string quarantine{};              // the reason, or empty
     bool console = true;
     std::atomic<bool> stopping{false};
+    std::atomic<bool> is_stray{false};  // it should have joined a cluster with another ledger
 
     bool has_console() const { return console && !console_document.plain.empty(); }
 };

@@ -73,6 +73,7 @@ add_library(ledger STATIC
     rocksdb/rocksdb_notes.cpp
     rocksdb/rocksdb_options.cpp
     rocksdb/rocksdb_wal.cpp
+    rocksdb/torn_record.cpp
     rocksdb/rocksdb_room.cpp
     rocksdb/rocksdb_scan.cpp
     rocksdb/rocksdb_writes.cpp

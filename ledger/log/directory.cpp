@@ -48,6 +48,13 @@ Result<void, LogFault> sync_entry_of(const std::string& directory) {
     return {};
 }
 
+Result<void, LogFault> rename_durably(const std::string& from, const std::string& to) {
+    std::error_code error;
+    std::filesystem::rename(from, to, error);
+    if (error) return LogFault{"rename to " + to + ": " + error.message()};
+    return sync_entry_of(to);
+}
+
 // RocksDB's words end with the system's own.
 bool is_refusal_of_system(const LogFault& fault) {
     constexpr int refusals[] = {ENOSPC, EDQUOT, EFBIG, EMFILE, ENFILE,

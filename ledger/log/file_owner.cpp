@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <memory>
 #include <system_error>
+#include <tuple>
 
 namespace keyledger { inline namespace ledger {
 namespace {
@@ -99,7 +100,11 @@ void keep_for_owner(const std::string& path) {
 
 Result<void, LogFault> make_private_directory(const std::string& path) {
     std::error_code error;
-    if (fs::is_directory(path, error)) return {};
+    if (fs::is_directory(path, error)) {
+        // `mkdir` may just have made it. The directory above needn't be readable, though.
+        std::ignore = sync_entry_of(path);
+        return {};
+    }
     const std::string parent = above(path);
     if (parent != path && !fs::exists(parent, error)) TRY(make_private_directory(parent));
     if (::mkdir(path.c_str(), owner_directory_mode) != 0) {
@@ -107,7 +112,7 @@ Result<void, LogFault> make_private_directory(const std::string& path) {
         if (!fs::is_directory(path, error)) return fault;
     }
     keep_for_owner(path);
-    return {};
+    return sync_entry_of(path);
 }
 
 // Never destroyed, like RocksDB's default Env: its threads may outlive static objects.

@@ -212,9 +212,9 @@ TEST_CASE("connections leave the ledger its files") {
     CHECK(connections_for(files_needed(10'000) - 10, 10'000) < 10'000);
     CHECK(files_needed(connections_for(4096, 10'000)) <= 4096);
     CHECK(connections_for(1024, 10'000) == 336);
-    CHECK(connections_for(66, 10'000) == 16);
+    CHECK(connections_for(files_min, 10'000) == 64);
     CHECK(connections_for(~std::uint64_t{0}, 10'000) == 10'000);
-    CHECK(connections_for(64, 5) == 5);
+    CHECK(connections_for(files_min, 5) == 5);
 }
 
 TEST_CASE("a clock that is off is told, and in which direction") {

@@ -88,6 +88,7 @@ add_library(tools_server STATIC
     datadir/regular_files.cpp
     datadir/safeguards.cpp
     datadir/served_backup.cpp
+    datadir/torn_write.cpp
     datadir/trial_copy.cpp
     datadir/wanted_root_key.cpp
     demo/demo_ledger.cpp
@@ -106,6 +107,7 @@ add_library(tools_server STATIC
     server/cluster_door.cpp
     server/dev_ledger.cpp
     server/join.cpp
+    server/join_watch.cpp
     server/running_node.cpp
     server/secret_for_issuer.cpp
     server/serve.cpp

@@ -11,7 +11,7 @@ from harness.privileges import needs_privilege
 from harness.program import PATIENCE, eventually, within
 
 IDLE_CONNECTIONS = 1000
-FEW_FILES = 150
+FEW_FILES = 712  # the fewest with which a server starts
 
 
 def request(body=b'{"token": "x"}', extra="", path="/v1/verify", length=True):

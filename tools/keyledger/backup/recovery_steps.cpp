@@ -2,6 +2,7 @@
 
 #include "ledger/base/random.hpp"
 #include "ledger/log/descriptor.hpp"
+#include "ledger/log/directory.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "projections/integrity/verify.hpp"
 #include "replication/raft/raft_tail.hpp"
@@ -106,10 +107,8 @@ Result<void, Failure> take_key_of_recovery(const std::string& data, const Signed
     // After a try that was cut short here it is the new one.
     if (name_by_checkpoint(data) != key.name) TRY(keep_checkpoint_before(data));
     TRY(or_failure(write_checkpoint_file(checkpoint_path(data), first)));
-    std::error_code error;
-    std::filesystem::rename(recovery_key_path(data), signing_key_path(data), error);
-    if (!error) return or_failure(keep_public_half(data, std::span(&key, 1)));
-    return Failure{"rename to " + signing_key_path(data) + ": " + error.message()};
+    TRY(or_failure(rename_durably(recovery_key_path(data), signing_key_path(data))));
+    return or_failure(keep_public_half(data, std::span(&key, 1)));
 }
 
 Result<void, Failure> keep_checkpoint_before(const std::string& data) {

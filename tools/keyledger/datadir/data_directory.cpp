@@ -19,6 +19,7 @@
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
 #include "tools/keyledger/datadir/regular_files.hpp"
+#include "tools/keyledger/datadir/torn_write.hpp"
 
 #include <unistd.h>
 
@@ -98,10 +99,8 @@ constexpr std::string_view way_on_without_checkpoint =
 // Whether the file is a checkpoint of what the log holds, whoever signed it. A copy may be older
 // than the keys that are left, where it could not be written since.
 bool tells_the_same(const std::string& file, const EventLog& log) {
-    const FileBytes read = read_regular_file(file, note_bytes_max);
-    const auto note = parse_note(as_signed(read.bytes));
-    const auto checkpoint = note ? parse_checkpoint(note->text) : std::nullopt;
-    return checkpoint && !contradiction_with_tail(log, checkpoint->tree);
+    const auto tree = tree_in_note(read_regular_file(file, note_bytes_max).bytes);
+    return tree && !contradiction_with_tail(log, *tree);
 }
 
 // A copy that is not there yet is made with the first checkpoint; and a start while it is out of
@@ -125,6 +124,12 @@ void hold_to_copy(const std::string& file, const EventLog& log, ServedLedger& se
 }
 
 }  // namespace
+
+std::optional<TreeHead> tree_in_note(std::string_view bytes) {
+    const auto note = parse_note(as_signed(bytes));
+    const auto checkpoint = note ? parse_checkpoint(note->text) : std::nullopt;
+    return checkpoint ? std::optional(checkpoint->tree) : std::nullopt;
+}
 
 ExitCode exit_code_of(const LogFault& fault) {
     return is_refusal_of_system(fault) ? ExitCode::error : ExitCode::integrity;
@@ -185,6 +190,7 @@ OpenedLedger open_ledger_to_read(const std::string& data,
         return {nullptr, std::move(*problem), ExitCode::error};
     OpenOptions options = options_for(data, OpenOptions::Mode::read_only);
     options.on_read_fault = std::move(on_read_fault);
+    if (droppable_torn_write(data)) options.damage = OpenOptions::Damage::stop_before;
     constexpr int opens_max = 10;
     OpenedLedger ledger = opened(options);
     // A server that uses it may have deleted a file after it was listed here.
@@ -208,6 +214,8 @@ OpenedLedger open_ledger(const std::string& data,
         return {nullptr, data + " is in use by process " + std::to_string(*process),
                 ExitCode::unavailable};
     }
+    if (const auto dropped = drop_torn_write(data); !dropped)
+        return {nullptr, dropped.error().what, ExitCode::error};
     OpenOptions options = options_for(data, OpenOptions::Mode::existing);
     options.on_read_fault = std::move(on_read_fault);
     options.to_clear = std::move(to_clear);
@@ -284,8 +292,8 @@ MadeLedger make_ledger(const std::string& data, const std::string& origin,
         return {{}, written.error().what, ExitCode::error};
     }
     ledger.log.reset();
-    fs::rename(unfinished, ledger_path(data), error);
-    if (error) return {{}, ledger_path(data) + ": " + error.message(), ExitCode::error};
+    if (const auto renamed = rename_durably(unfinished, ledger_path(data)); !renamed)
+        return {{}, renamed.error().what, ExitCode::error};
     return {std::move(*made), {}, ExitCode::success};
 }
 

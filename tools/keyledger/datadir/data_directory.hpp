@@ -18,6 +18,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -52,6 +53,9 @@ struct OpenedLedger {
     std::string problem;
     ExitCode exit_code = ExitCode::success;
 };
+
+// The tree that a checkpoint states, whoever has signed it.
+std::optional<TreeHead> tree_in_note(std::string_view bytes);
 
 // What the program ends with: `error` where the system refused something, else `integrity`.
 ExitCode exit_code_of(const LogFault& fault);

@@ -11,6 +11,7 @@
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/living_cluster.hpp"
 #include "tools/keyledger/datadir/served_backup.hpp"
+#include "tools/keyledger/datadir/torn_write.hpp"
 #include "tools/keyledger/datadir/wanted_root_key.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
@@ -143,6 +144,8 @@ ExitCode recover(const std::string& data, RootKeyPlace& place) {
     if (const auto created = place.make(); !created)
         return say(created.error().what, ExitCode::error);
     if (const auto noted = note_use_of_backup(data, *ledger.log); !noted)
+        return say(noted.error().what, ExitCode::error);
+    if (const auto noted = note_torn_write(data, *ledger.log, true); !noted)
         return say(noted.error().what, ExitCode::error);
     const std::uint32_t format = tables.known_format();
     const Bootstrapped made = add_root_key(*ledger.log, tables, system_clock(), system_random());

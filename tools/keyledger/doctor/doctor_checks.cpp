@@ -32,7 +32,6 @@ using std::chrono::milliseconds;
 
 constexpr microseconds sync_slow{20'000}, sync_too_slow{250'000};
 constexpr int syncs_measured = 9;
-constexpr std::uint64_t files_too_few = 256;
 constexpr std::chrono::days filling_soon{30};
 constexpr milliseconds clock_off{2'000}, clock_far_off{60'000};
 
@@ -173,11 +172,11 @@ Finding judge_filling(std::uint64_t bytes_free, std::chrono::seconds full_in) {
 
 Finding judge_file_limit(std::uint64_t files_max, std::uint64_t connections_max) {
     Finding finding{Health::ok, "file limit", grouped(files_max) + " files", {}};
-    const std::uint64_t needed = files_needed(connections_max);
+    const std::uint64_t needed = std::max(files_min, files_needed(connections_max));
     if (files_max >= needed) return finding;
-    finding.health = files_max < files_too_few ? Health::fail : Health::warn;
-    finding.advice = "raise it to " + grouped(needed) +
-                     " (ulimit -n, LimitNOFILE=), or lower limits.connections_max";
+    finding.health = files_max < files_min ? Health::fail : Health::warn;
+    finding.advice = "raise it to " + grouped(needed) + " (ulimit -n, LimitNOFILE=)";
+    if (finding.health == Health::warn) finding.advice += ", or lower limits.connections_max";
     return finding;
 }
 
@@ -198,6 +197,12 @@ Finding judge_ledger_fault(std::string what, bool is_damage, const std::string& 
     Finding finding{Health::fail, "ledger", std::move(what), {}};
     if (finding.what.find("newer version") != std::string::npos)
         finding.advice = "the disk is fine; start the server with the newer version again";
+    else if (is_damage && finding.what.contains(".log: "))
+        finding.advice =
+            "check the disk. If the other nodes of the cluster are running, start again with an "
+            "empty directory and `serve --join`; otherwise `keyledger recover --before-damage "
+            "--data " +
+            data + "` keeps everything before the damage, and lists what is lost";
     else if (is_damage)
         finding.advice =
             "check the disk. If the other nodes of the cluster are running, start again with an "

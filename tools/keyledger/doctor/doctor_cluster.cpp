@@ -6,6 +6,7 @@
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/commands/cluster_view.hpp"
 #include "tools/keyledger/commands/link_advice.hpp"
+#include "tools/keyledger/datadir/living_cluster.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <algorithm>
@@ -40,11 +41,13 @@ struct Cause {
 };
 
 // `no_majority` is said with numbers.
-constexpr std::array<Cause, 12> causes{{
+constexpr std::array<Cause, 13> causes{{
     {"starting", "it is starting", "wait; its log shows the progress"},
     {"stopping", "it is shutting down", "start it again"},
     {"quarantined", "it is in quarantine: its ledger does not match the signed checkpoint",
      "find the reason in its log, then restore the correct files or a backup"},
+    {"other_ledger", "it has a ledger of its own, but its `join` leads to another one",
+     stray_node_advice},
     {"not_a_member", "it was removed from its cluster",
      "stop it and use another node; it can only rejoin as a new node, with an empty data directory "
      "and `serve --join`"},

@@ -2,6 +2,7 @@
 
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
+#include "tools/keyledger/datadir/torn_write.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <chrono>
@@ -68,6 +69,9 @@ std::vector<Finding> look_at_ledger(const Settings& settings) {
     read_newest(*ledger.log);
     if (auto what = fault.what()) return {judge_ledger_fault(std::move(*what), true, data)};
     const std::string events = grouped(ledger.log->next_seq());
+    if (droppable_torn_write(data))
+        return {{Health::warn, "ledger", "its last write ends in zeros, as after a power cut",
+                 "start the server, which drops that write and records a possible loss"}};
     return {
         {Health::ok, "ledger", "no server has it open; it can be read, up to event " + events, {}}};
 }

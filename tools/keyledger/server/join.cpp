@@ -43,9 +43,7 @@ Result<void, LogFault> begin_unfinished(const std::string& directory) {
         auto& log = *opened;
         TRY(log.change({.erased = {}, .written = {id}}, Durability::synced));
     }
-    std::filesystem::rename(begun, directory, error);
-    if (error) return LogFault{directory + ": " + error.message()};
-    return sync_entry_of(directory);
+    return rename_durably(begun, directory);
 }
 
 // The ledger in the making.
@@ -191,8 +189,8 @@ ExitCode join_cluster(const Settings& settings, spdlog::logger& logger) {
     }
     if (failed && failed->is_forgotten) std::filesystem::remove_all(unfinished, error);
     if (failed) return fail(failed->why);
-    std::filesystem::rename(unfinished, ledger_path(settings.data), error);
-    if (error) return fail(ledger_path(settings.data) + ": " + error.message());
+    const auto renamed = rename_durably(unfinished.string(), ledger_path(settings.data));
+    if (!renamed) return fail(renamed.error().what);
     logger.info("joined");
     return ExitCode::success;
 }

@@ -10,11 +10,13 @@
 #include "replication/raft/raft_disk.hpp"
 #include "tools/keyledger/datadir/directory_access.hpp"
 #include "tools/keyledger/datadir/served_backup.hpp"
+#include "tools/keyledger/datadir/torn_write.hpp"
 #include "tools/keyledger/datadir/trial_copy.hpp"
 #include "tools/keyledger/demo/demo_receiver.hpp"
 #include "tools/keyledger/profiles/profile.hpp"
 #include "tools/keyledger/server/dev_ledger.hpp"
 #include "tools/keyledger/server/join.hpp"
+#include "tools/keyledger/server/join_watch.hpp"
 #include "tools/keyledger/server/running_node.hpp"
 #include "tools/keyledger/server/serve_edge.hpp"
 #include "tools/keyledger/server/serve_process.hpp"
@@ -40,13 +42,20 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 // As far as it goes. Who has no file left can't keep a ledger: so as many connections are taken as
-// leave it its own.
-Settings with_file_limit(Settings settings, spdlog::logger& logger) {
+// leave it its own. Nothing if there are too few files even for that.
+std::optional<Settings> with_file_limit(Settings settings, spdlog::logger& logger) {
     rlimit limit{};
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return settings;
     limit.rlim_cur = limit.rlim_max;
     setrlimit(RLIMIT_NOFILE, &limit);
     std::uint64_t& connections = settings.limits.connections_max;
+    if (limit.rlim_max < files_min) {
+        logger.critical(
+            "not_serving what=\"this process may open only {} files, and needs at least {}; raise "
+            "the limit to {} (ulimit -n, LimitNOFILE=)\"",
+            limit.rlim_max, files_min, std::max(files_min, files_needed(connections)));
+        return {};
+    }
     const std::uint64_t most = connections_for(limit.rlim_max, connections);
     if (most < connections)
         logger.warn("connections_limited connections_max={} files_max={}", most, limit.rlim_max);
@@ -89,18 +98,13 @@ bool was_removed(const EventLog& log, const Tables& tables, std::uint64_t node) 
            !is_member(log, NodeId{node});
 }
 
-// The other node isn't asked for its cluster: that would use an admin token at every start.
+// A node without other members has a JoinWatch instead.
 void warn_of_ignored_join(const Settings& settings, const EventLog& log, spdlog::logger& logger) {
     if (is_one_of_several(log))
         logger.warn(
             "join_ignored what=\"this node stays in cluster {}, whose ledger is in {}; if {} has "
             "another clusterId, as after a restore, move the directory away and start again\"",
             cluster_id(log).value_or(""), settings.data, settings.cluster.join);
-    else
-        logger.warn(
-            "join_ignored what=\"{} already contains a ledger of its own: to join a cluster, move "
-            "it away and start again\"",
-            settings.data);
 }
 
 void warn_of_ignored_edge(const Settings& settings, const EventLog& log, spdlog::logger& logger) {
@@ -114,7 +118,14 @@ void warn_of_ignored_edge(const Settings& settings, const EventLog& log, spdlog:
 // Runs before anything is served or signed.
 Result<void, LogFault> record_restores(const Settings& settings, EventLog& log, Tables& tables,
                                        spdlog::logger& logger) {
-    if (is_sole_voter(log, tables)) TRY(note_use_of_backup(settings.data, log));
+    const bool is_alone = is_sole_voter(log, tables);
+    if (is_alone) TRY(note_use_of_backup(settings.data, log));
+    if (TRY(note_torn_write(settings.data, log, is_alone)))
+        logger.warn(
+            "torn_write_dropped what=\"the last write ended in zeros, as after a power cut, and "
+            "was "
+            "dropped. If the power didn't fail, check the disk: a confirmed change may be lost{}\"",
+            is_alone ? "" : " here, but the other voters have it");
     TRY(record_pending_losses(log, tables, system_clock(), system_random()));
     for (const LostHistory& lost : pending_losses(log))
         logger.warn(
@@ -209,6 +220,11 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
         logger.critical("not_serving what=\"{}\"", problem);
         return ExitCode::error;
     }
+    std::optional<JoinWatch> join_watch;
+    if (ignores_join && started.replica)
+        join_watch.emplace(
+            settings.cluster.join, *started.ledger.opened.log,
+            [&running](bool is_other) { running.application().set_stray(is_other); }, logger);
     door.open(running.application());
     const std::string address = address_of(settings, listening.ports);
     std::string ready = "ready " + (dev ? browsable(address) : address) + "\n";
@@ -242,7 +258,9 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
 
 ExitCode run_serve(const Settings& asked, spdlog::logger& logger) {
     block_signals();
-    Settings settings = with_file_limit(asked, logger);
+    std::optional<Settings> limited = with_file_limit(asked, logger);
+    if (!limited) return ExitCode::configuration;
+    Settings& settings = *limited;
     if (!settings.dev && is_trial_copy(settings.data)) {
         logger.warn("trial_copy what=\"{}\"", trial_copy_notice);
         isolate_trial_copy(settings);

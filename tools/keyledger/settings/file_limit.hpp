@@ -18,10 +18,12 @@ constexpr std::uint64_t files_needed(std::uint64_t connections) {
     return connections + refusals_beside(connections) + files_beside_connections;
 }
 
-// How many connections to take: `wanted`, if there are files for them. The ledger keeps 640, or two
-// thirds where there are few.
+// With fewer, a server doesn't start.
+inline constexpr std::uint64_t files_min = files_needed(64);
+
+// How many connections to take: `wanted`, if there are files for them.
 constexpr std::uint64_t connections_for(std::uint64_t files_max, std::uint64_t wanted) {
-    const std::uint64_t kept = std::min(files_max * 2 / 3, files_beside_connections);
+    const std::uint64_t kept = std::min(files_max, files_beside_connections);
     return std::min(wanted, (files_max - kept) / 9 * 8);
 }
 

@@ -1,0 +1,39 @@
+#pragma once
+// Notices that a node which should have joined has a ledger of its own, as after `init` on every
+// machine. Such a node would call the cluster's keys unknown, so it must not be ready.
+//
+// Only a node without other members asks. The members of a cluster must not all stop because the
+// one node that their `join` names was set up anew. No answer changes nothing, because the first
+// node of a cluster may have `join` too, and then finds nobody or itself.
+
+#include "ledger/base/periodic_thread.hpp"
+#include "ledger/log/event_log.hpp"
+
+#include <spdlog/fwd.h>
+
+#include <functional>
+#include <optional>
+#include <string>
+
+namespace keyledger { inline namespace tools {
+
+class JoinWatch {
+public:
+    // Asks once before it returns, and then on a thread of its own. `tell` gets each change of
+    // whether `url` leads to another ledger. The arguments outlive it.
+    JoinWatch(std::string url, const EventLog& log, std::function<void(bool)> tell,
+              spdlog::logger& logger);
+
+private:
+    std::optional<bool> leads_to_other_ledger() const;
+    PeriodicThread::Next step();
+
+    std::string url_;
+    const EventLog& log_;
+    std::function<void(bool)> tell_;
+    spdlog::logger& logger_;
+    bool is_other_ = false;
+    PeriodicThread thread_{"join", Pace::patient};
+};
+
+}}  // namespace keyledger::tools
