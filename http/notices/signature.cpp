@@ -23,19 +23,29 @@ std::optional<WebhookSecret> secret_of(const Webhook& webhook, const HeldKeys& k
     return {};
 }
 
-std::optional<WebhookSecret> older_secret_of(const Webhook& webhook, const HeldKeys& keys,
+namespace {
+
+std::optional<WebhookSecret> replaced_secret(const Webhook& webhook,
+                                             const OlderWebhookSecret& older, const HeldKeys& keys,
                                              Timestamp now) {
-    const auto& older = webhook.older_secret;
-    if (!older || now >= older->valid_until) return {};
+    if (now >= older.valid_until) return {};
     Webhook before;
     before.id = webhook.id;
-    before.log_key = older->log_key;
-    before.secret_id = older->secret_id;
+    before.log_key = older.log_key;
+    before.secret_id = older.secret_id;
     std::optional<WebhookSecret> secret = secret_of(before, keys, now);
     if (secret)
         secret->expires_at =
-            std::min(secret->expires_at.value_or(Timestamp::max()), older->valid_until);
+            std::min(secret->expires_at.value_or(Timestamp::max()), older.valid_until);
     return secret;
+}
+
+}  // namespace
+
+std::optional<WebhookSecret> older_secret_of(const Webhook& webhook, const HeldKeys& keys,
+                                             Timestamp now) {
+    if (!webhook.older_secret) return {};
+    return replaced_secret(webhook, *webhook.older_secret, keys, now);
 }
 
 std::optional<WebhookCredentials> credentials_for(const Webhook& webhook, const HeldKeys& keys,
@@ -47,6 +57,9 @@ std::optional<WebhookCredentials> credentials_for(const Webhook& webhook, const 
     credentials.secrets.emplace_back(ledger::view_of(secret->bytes));
     if (const auto older = older_secret_of(webhook, keys, now))
         credentials.secrets.emplace_back(ledger::view_of(older->bytes));
+    for (const OlderWebhookSecret& earlier : webhook.earlier_secrets)
+        if (const auto one = replaced_secret(webhook, earlier, keys, now))
+            credentials.secrets.emplace_back(ledger::view_of(one->bytes));
     return credentials;
 }
 

@@ -28,7 +28,7 @@ std::optional<WebhookSecret> older_secret_of(const Webhook& webhook, const HeldK
 
 // What a webhook's requests are signed with, and the user's headers.
 struct WebhookCredentials {
-    std::vector<std::string> secrets{};  // the current one, and an older one in its grace period
+    std::vector<std::string> secrets{};  // the current one, and older ones in their grace periods
     std::vector<HttpHeader> headers{};
 };
 // Nothing if the current secret or the headers need a key that this node doesn't have.

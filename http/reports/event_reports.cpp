@@ -95,10 +95,10 @@ std::uint64_t RevocationFold::seq() const {
     return number_at(event_, "seq").value_or(0);
 }
 
-void RevocationFold::take_row(After& after, Timestamp first, Timestamp last,
-                              std::uint64_t count) const {
-    if (last <= revoked_) return;
-    const bool begins_after = first > revoked_;
+void RevocationFold::take_row(After& after, Timestamp from, Timestamp first, Timestamp last,
+                              std::uint64_t count) {
+    if (last < from) return;
+    const bool begins_after = first >= from;
     const Timestamp begin = begins_after ? first : last;
     after.count += begins_after ? count : 1;
     after.is_folded |= !begins_after && count > 2;
@@ -118,8 +118,9 @@ bool RevocationFold::take(const JsonValue& uses, const std::string& session) {
         if (!first || !last || !count) return false;
         if (*count == 0) continue;  // a charge, which a revoked key can get too
         const std::string outcome = text_at(row, "outcome");
-        if (outcome == "valid") take_row(accepted_, *first, *last, *count);
-        if (outcome == "revoked") take_row(refused_, *first, *last, *count);
+        // In the revocation's own millisecond, the outcome tells which came first.
+        if (outcome == "valid") take_row(accepted_, revoked_ + Duration(1), *first, *last, *count);
+        if (outcome == "revoked") take_row(refused_, revoked_, *first, *last, *count);
     }
     return data_of(uses).find("rows") != nullptr;
 }

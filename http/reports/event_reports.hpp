@@ -45,7 +45,9 @@ private:
         UnknownReasons unknown;
         bool is_folded = false;  // a row has checks from both sides of the revocation
     };
-    void take_row(After& after, Timestamp first, Timestamp last, std::uint64_t count) const;
+    // Counts the row's checks from the time `from` on.
+    static void take_row(After& after, Timestamp from, Timestamp first, Timestamp last,
+                         std::uint64_t count);
 
     JsonValue event_;
     Timestamp revoked_;

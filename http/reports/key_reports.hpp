@@ -32,7 +32,7 @@ private:
 
 // The four below speak of keys that work or may work again: neither revoked nor expired.
 
-// Made and last used before `cutoff`: with `idleSince`, its last good use or, where it never had
+// Made and last used before `cutoff`: with `idleSince`, its last use or, where it never had
 // one, its making, and the whole days since.
 std::optional<JsonValue> dormant_item(const JsonValue& key, Timestamp cutoff, Timestamp at);
 

@@ -4,6 +4,7 @@
 #include "http/reports/key_reports.hpp"
 #include "http/reports/report_runs.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "ledger/values/outcome.hpp"
 #include "ledger/values/scope.hpp"
 
 #include <algorithm>
@@ -71,7 +72,11 @@ Called<bool> is_dormant_by_day(ReportRun& run, const JsonValue& key, UnknownReas
     if (last == time_at(key, "lastUsedAt")) unknown.erase("details_removed");
     if (last <= at) return last < cutoff;
     for (const JsonValue& day : items_at(usage, "items")) {
-        if (!member_at(day, "outcomes.valid")) continue;
+        const auto is_use = [](const JsonValue& count) {
+            return counts_as_use(parse_outcome(count.name).value_or(Outcome::unknown));
+        };
+        const JsonValue* const outcomes = day.find("outcomes");
+        if (!outcomes || std::ranges::none_of(outcomes->items, is_use)) continue;
         const Timestamp start = time_at(day, "start").value_or(Timestamp{});
         if (start >= cutoff && start + days(1) <= at + Duration(1)) return false;
         unknown.insert("used_on_boundary_day");

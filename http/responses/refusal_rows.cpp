@@ -451,6 +451,10 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
     {Refusal::edge_refused, "edge_refused", ApiError::conflict,
      {"The edge's message is invalid or exceeds its group, or its ID is taken.",
       "El mensaje del nodo no es válido o excede su grupo, o su ID está en uso."}},
+    {Refusal::free_environment, "free_environment", ApiError::invalid_request,
+     {"The environment `{0}` is free, so its keys can't have a quota. Use a rate limit instead.",
+      "El entorno `{0}` es gratuito, así que sus claves no pueden tener cuota. Use un límite de "
+      "frecuencia."}},
 });
 // clang-format on
 static_assert(has_row_for_each_value(refusal_rows));

@@ -32,9 +32,21 @@ constexpr auto warning_rows = std::to_array<WarningRow>({
       "those requests with 500.",
       "Sin el medidor `{0}`, las comprobaciones y los cargos que aún lo nombren fallan, y las "
       "bibliotecas responden a esas solicitudes con 500."}},
-    {WarningKind::quota_ignored, "quota_ignored",
-     {"The environment `{0}` is free, so a key's quota is ignored there.",
-      "El entorno `{0}` es gratuito, así que en él se ignora la cuota de una clave."}},
+    {WarningKind::grace_cut_short, "grace_cut_short",
+     {"The old token ends at {0}, before the grace period does, because it keeps the expiry that "
+      "the key had.",
+      "El token anterior termina el {0}, antes que el período de gracia, porque conserva el "
+      "vencimiento que tenía la clave."}},
+    {WarningKind::older_token_ended, "older_token_ended",
+     {"The token from before the previous rotation ends now instead of at {0}, because a group "
+      "keeps only one old token.",
+      "El token previo a la rotación anterior termina ahora y no el {0}, porque un grupo solo "
+      "conserva un token antiguo."}},
+    {WarningKind::outlives_maximum, "outlives_maximum",
+     {"The new token outlives the workspace's maxKeyLifetime of {0}, because a rotation only "
+      "renews an expiry that came from a maximum. To comply, set the expiry to {1} or earlier.",
+      "El nuevo token dura más que el maxKeyLifetime de {0}, porque una rotación solo renueva un "
+      "vencimiento que procede de un máximo. Para cumplirlo, fije el vencimiento en {1} o antes."}},
     {WarningKind::overage_unreachable, "overage_unreachable",
      {"Checks never reach the overage of `{0}`, because `{1}` denies them first.",
       "Las comprobaciones nunca llegan al exceso de `{0}`, porque `{1}` las deniega antes."}},

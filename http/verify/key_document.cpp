@@ -100,7 +100,7 @@ void append_key(std::string& out, const KeyState& key, const KeyUse& use, Timest
 }
 
 void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now,
-                       const SecretTimes& secrets, KeyReader reader) {
+                       const SecretTimes& secrets, KeyReader reader, std::string_view status) {
     constexpr std::uint32_t for_customers = settings_where(
         [](const FieldFacts& field) { return field.customer != CustomerAccess::none; });
     const std::uint32_t visible = reader != KeyReader::customer ? all_settings : for_customers;
@@ -113,7 +113,8 @@ void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& us
     write_text_or_null(writer.key("hint"), key.secrets.empty() ? "" : key.secrets.back().hint);
     write_texts(writer.key("scopes"), key.scopes);
     for (const auto setting : {Setting::resource, Setting::owner, Setting::metadata}) show(setting);
-    writer.field("status", to_text(status_of(key, now))).field("createdAt", key.created_at);
+    if (status.empty()) status = to_text(status_of(key, now));
+    writer.field("status", status).field("createdAt", key.created_at);
     show(Setting::not_before);
     show(Setting::expires_at);
     writer.field("rotatedAt", token_rotated_at(key))

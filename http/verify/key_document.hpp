@@ -23,10 +23,11 @@ enum class KeyReader : std::uint8_t { administrator, customer, holder };
 void append_key(std::string& out, const KeyState& key, const KeyUse& use, Timestamp now,
                 const SecretTimes& secrets = {}, KeyReader reader = KeyReader::administrator);
 
-// The same members into an object that is open, for an answer that adds to them.
+// The same members into an object that is open, for an answer that adds to them. `status`
+// replaces the key's own.
 void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now,
-                       const SecretTimes& secrets = {},
-                       KeyReader reader = KeyReader::administrator);
+                       const SecretTimes& secrets = {}, KeyReader reader = KeyReader::administrator,
+                       std::string_view status = {});
 
 // Adds those of `namedLimits`, `meterCredits` and the plan's `scopes` that are in force.
 void write_named_terms(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now);

@@ -44,7 +44,8 @@ Result<Decision> change_customer(const Circumstances& given, const KeyState& cus
 bool may_be_trial(const Circumstances& given, const KeyState& key) {
     const auto& lifetime = given.state.workspace(key.workspace)->document.max_key_lifetime;
     const auto& expiry = key.settings.expires_at;
-    return expiry && !(lifetime && *expiry >= token_created_at(key) + *lifetime);
+    return expiry && !(lifetime && *expiry >= token_created_at(key) + *lifetime) &&
+           !is_renewable(given, key);
 }
 
 Result<AdoptionResult> adopt_listed(const Circumstances& given, const AdoptCustomers& command,

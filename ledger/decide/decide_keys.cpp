@@ -139,6 +139,14 @@ Result<void> require_fit_for(const Circumstances& given, const std::string& work
     return Rejection{Refusal::unknown_account, "/account"};
 }
 
+// The quota would never apply. A key from the portal may inherit one, which its owner can't help.
+Result<void> require_metered(const Circumstances& given, const WorkspaceDocument& workspace,
+                             const std::string& environment) {
+    const Environment* found = find_environment(workspace, environment);
+    if (!found || !found->is_free || given.customer()) return {};
+    return Rejection{Refusal::free_environment, "/quota", {environment}};
+}
+
 const char* digest_field(const CreateKey& command) {
     return command.old_hash.empty() ? "/digest" : "/hash";
 }
@@ -192,6 +200,8 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
     else if (workspace.slug == system_slug)
         return Rejection{Refusal::workspace_reserved};
     TRY(require_lifetime(settings));
+    if (settings.quota && command.origin != Origin::account)
+        TRY(require_metered(given, workspace, command.environment));
     TRY(require_fitting_trust(given, command.origin, settings.trust));
     if (is_identity(command.origin)) TRY(require_new_identity(given, command));
     TRY(require_room(command.settings, command.scopes));
@@ -352,6 +362,9 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeKey& comman
     changed = difference(key->settings, after);
     if (changed.changed == 0) return Decision{};
     TRY(require_fit_for(given, key->workspace, changed.after));
+    if (changed.after.quota && !key->is_account())
+        TRY(require_metered(given, given.state.workspace(key->workspace)->document,
+                            key->environment));
     TRY(require_readable_overage(given, changed));
     if (changed.has(Setting::expires_at))
         TRY(require_lifetime(after));
@@ -387,14 +400,14 @@ Result<Decision> decision_on(const Circumstances& given, const RotateKey& comman
                        .digest = command.digest,
                        .hint = command.hint,
                        .older_valid_until = given.now + command.grace};
-    const WorkspaceDocument* workspace = TRY(workspace_of(given, key->workspace));
+    // No token outlives the expiry that it had, even if the rotation renews the key.
+    if (const auto& expiry = key->settings.expires_at)
+        rotated.older_valid_until = std::clamp(*expiry, given.now, rotated.older_valid_until);
     KeySettings renewed = key->settings;
-    renewed.expires_at = renewed_expiry(*workspace, *key, given.now);
-    if (!renewed.expires_at) return one_event(on_key_stream(*key, std::move(rotated)));
+    renewed.expires_at = expiry_after_rotation(given, *key);
+    if (renewed.expires_at == key->settings.expires_at)
+        return one_event(on_key_stream(*key, std::move(rotated)));
     if (given.customer() && has_ended(*key, given.now)) TRY(require_revivable(given, *key));
-    // Only the new token gets a new lifetime.
-    rotated.older_valid_until =
-        std::clamp(*key->settings.expires_at, given.now, rotated.older_valid_until);
     Decision decision = one_event(on_key_stream(*key, std::move(rotated)));
     decision.events.push_back(change_of(given, *key, difference(key->settings, renewed)));
     return decision;

@@ -52,7 +52,7 @@ std::size_t stored_bytes(const WorkspaceDocument& document) {
                  stored_bytes(errors->messages) + stored_bytes(errors->names);
     }
     if (!document.default_plan.empty()) bytes += word_bytes + stored_bytes(document.default_plan);
-    if (document.require_customer)
+    if (document.require_customer != false)
         bytes += 5 * word_bytes;
     else if (document.stale_for)
         bytes += 4 * word_bytes;
@@ -123,6 +123,13 @@ Result<void> require_in_catalogue(const WorkspaceDocument& document,
     return {};
 }
 
+// Older formats can't leave `requireCustomer` unstated, and an upgrade must not block workspaces.
+WorkspaceDocument as_stored(const Circumstances& given, WorkspaceDocument document) {
+    if (!document.require_customer && !require_format(given, default_owners_format))
+        document.require_customer = false;
+    return document;
+}
+
 }  // namespace
 
 Result<void> require_valid_workspace(const WorkspaceDocument* before,
@@ -141,7 +148,7 @@ Result<void> require_valid_workspace(const WorkspaceDocument* before,
 }
 
 Result<Decision> decision_on(const Circumstances& given, const CreateWorkspace& command) {
-    const WorkspaceDocument& document = command.document;
+    const WorkspaceDocument document = as_stored(given, command.document);
     if (given.state.workspace(document.slug)) {
         return Rejection{Refusal::slug_taken, "/slug", {document.slug}};
     }
@@ -153,7 +160,7 @@ Result<Decision> decision_on(const Circumstances& given, const CreateWorkspace& 
 }
 
 Result<Decision> decision_on(const Circumstances& given, const ChangeWorkspace& command) {
-    const WorkspaceDocument& after = command.document;
+    const WorkspaceDocument after = as_stored(given, command.document);
     const WorkspaceState* current = given.state.workspace(after.slug);
     if (!current) return Rejection{Refusal::workspace_not_found, "", {after.slug}};
     const auto& if_match = given.submission.if_match;

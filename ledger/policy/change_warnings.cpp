@@ -153,16 +153,33 @@ void warn_of_customer(ChangeWarnings& warnings, const Plans& plans, const KeySet
 // `before` is empty for a new key, and `changed` are the settings to take from `stated`.
 void warn_of_key(ChangeWarnings& warnings, const WorkspaceState& workspace, const KeyState& before,
                  const StatedSettings& stated, std::uint32_t changed) {
-    if (before.is_account()) {
-        KeySettings after = before.settings;
-        assign_settings(after, stated, changed);
-        if (after.customer_since)
-            warn_of_customer(warnings, workspace.plans, before.settings, after);
-    } else if (stated.quota) {
-        const Environment* environment = find_environment(workspace.document, before.environment);
-        if (environment && environment->is_free)
-            add_warning(warnings, {WarningKind::quota_ignored, {environment->name}});
-    }
+    if (!before.is_account()) return;
+    KeySettings after = before.settings;
+    assign_settings(after, stated, changed);
+    if (after.customer_since) warn_of_customer(warnings, workspace.plans, before.settings, after);
+}
+
+// `events` are those of the rotation. A second one has renewed the expiry.
+ChangeWarnings warnings_of_rotation(const Circumstances& given, const RotateKey& command,
+                                    std::span<const Draft> events) {
+    ChangeWarnings warnings;
+    const KeyState& key = *given.state.key(command.key);
+    const std::optional<Timestamp>& expiry = key.settings.expires_at;
+    if (command.grace > Duration{} && expiry && *expiry < given.now + command.grace)
+        warnings.push_back({WarningKind::grace_cut_short, {to_rfc3339(*expiry)}});
+    const auto& maximum = given.state.workspace(key.workspace)->document.max_key_lifetime;
+    if (maximum && events.size() == 1 && (!expiry || *expiry > given.now + *maximum))
+        warnings.push_back(
+            {WarningKind::outlives_maximum, {to_text(*maximum), to_rfc3339(given.now + *maximum)}});
+    return warnings;
+}
+
+ChangeWarnings warnings_of_group(const Circumstances& given, const ChangeEdgeGroup& command) {
+    const EdgeGroup* group = given.state.edges().find_group(command.group);
+    if (!group || !command.token || command.grace == Duration{}) return {};
+    const auto& older = group->older_token;
+    if (!older || older->valid_until <= given.now) return {};
+    return {{WarningKind::older_token_ended, {to_rfc3339(older->valid_until)}}};
 }
 
 }  // namespace
@@ -170,12 +187,15 @@ void warn_of_key(ChangeWarnings& warnings, const WorkspaceState& workspace, cons
 ChangeWarnings warnings_of_events(const Circumstances& given, std::span<const Draft> events) {
     ChangeWarnings warnings;
     if (given.customer()) return warnings;
+    if (const auto* rotate = get_if<RotateKey>(&given.submission.command))
+        return warnings_of_rotation(given, *rotate, events);
+    if (const auto* change = get_if<ChangeEdgeGroup>(&given.submission.command))
+        return warnings_of_group(given, *change);
     for (const Draft& event : events) {
         const WorkspaceState* workspace = given.state.workspace(event.workspace);
         if (!workspace) continue;
         if (const auto* created = get_if<KeyCreated>(&event.body)) {
             KeyState blank;
-            blank.environment = created->environment;
             blank.origin = created->origin;
             warn_of_key(warnings, *workspace, blank, created->settings, all_settings);
         } else if (const auto* changed = get_if<KeyChanged>(&event.body)) {

@@ -5,9 +5,11 @@
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/quota.hpp"
 #include "ledger/rules/units.hpp"
+#include "ledger/rules/workspace.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace keyledger { inline namespace ledger {
@@ -37,6 +39,8 @@ public:
     virtual std::optional<Timestamp> joined_start(const KeyId& id, Timestamp boundary) const = 0;
     // The events of the key's stream, oldest first; nothing if one is unreadable.
     virtual std::optional<std::vector<Event>> life_cycle(const KeyId& id) const = 0;
+    // Each change of the workspace's maximum, oldest first.
+    virtual std::vector<PastLifetime> key_lifetimes(const std::string& workspace) const = 0;
     // Whether the run has returned a lease of the key after that seq.
     virtual bool has_returned(const KeyId& id, const LeaseTag& run, std::uint64_t after) const = 0;
     virtual BookMarks book_marks() const = 0;

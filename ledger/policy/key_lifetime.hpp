@@ -4,6 +4,7 @@
 #include "ledger/policy/circumstances.hpp"
 
 #include <optional>
+#include <span>
 
 namespace keyledger { inline namespace ledger {
 
@@ -14,11 +15,15 @@ Result<std::optional<Timestamp>> bounded_expiry(const WorkspaceDocument& workspa
                                                 Timestamp token_created,
                                                 const std::optional<Timestamp>& asked);
 
-// Whether the key expires as late as the maximum allows, so that a rotation renews it.
-bool is_renewable(const WorkspaceDocument& workspace, const KeyState& key);
+// Whether the key's expiry was the latest that the maximum allowed when the expiry was set.
+// `life_cycle` are the events of the key's stream.
+bool expiry_came_from_maximum(std::span<const Event> life_cycle,
+                              std::span<const PastLifetime> lifetimes);
 
-// The expiry after a rotation at `now`. Nothing if it stays.
-std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, const KeyState& key,
-                                        Timestamp now);
+// The same for a key that a command is about. A rotation renews such an expiry.
+bool is_renewable(const Circumstances& given, const KeyState& key);
+
+// Nothing if the key then never expires.
+std::optional<Timestamp> expiry_after_rotation(const Circumstances& given, const KeyState& key);
 
 }}  // namespace keyledger::ledger

@@ -46,6 +46,12 @@ const KeyState* LedgerView::customer(std::string_view workspace, std::string_vie
     return found ? key(*found) : nullptr;
 }
 
+bool LedgerView::has_customers_in(std::string_view workspace) const {
+    bool found = false;
+    each_key(workspace, [&](const KeyState& key) { found = found || key.is_customer(); });
+    return found;
+}
+
 PlanUsers LedgerView::plan_users(std::string_view workspace, std::string_view slug) const {
     PlanUsers users;
     each_key(workspace, [&](const KeyState& key) {

@@ -73,6 +73,8 @@ public:
     virtual const KeyState* customer(std::string_view workspace, std::string_view owner) const;
     // False only if no workspace has ever had one.
     virtual bool has_customers() const { return true; }
+    // Closed ones count too.
+    virtual bool has_customers_in(std::string_view workspace) const;
     // The people with this issuer and subject, as person_metadata() spells them.
     virtual void each_person(const std::string& metadata,
                              const std::function<void(const KeyState&)>& visit) const;

@@ -134,11 +134,18 @@ private:
         if (account && has_signed_up) return Rejection{Refusal::customer_mismatch, "/account"};
         if (!account && (has_signed_up || gets_default_plan(given_, workspace, tidy))) {
             account = sign_up(workspace, tidy);
-        } else if (workspace.require_customer) {
+        } else if (must_be_customer(workspace, tidy)) {
             return Rejection{Refusal::customer_required, "/owner"};
         }
         // An import may name an account for one key of a new owner, and none for another.
         return workspace.default_plan.empty() ? Result<void>() : require_one_kind(tidy, named);
+    }
+
+    // Where customers exist, any other owner is probably mistyped, and nobody would be billed.
+    bool must_be_customer(const WorkspaceDocument& workspace, const std::string& owner) const {
+        if (workspace.require_customer) return *workspace.require_customer;
+        return !owner.empty() &&
+               (!signed_up_.empty() || given_.state.has_customers_in(workspace.slug));
     }
 
     Result<void> require_one_kind(const std::string& owner, const KeyState* named) {

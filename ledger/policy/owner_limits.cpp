@@ -24,9 +24,8 @@ bool is_from_company(const Envelope& envelope) {
 class OwnerLimits {
 public:
     // The arguments outlive it.
-    OwnerLimits(const Circumstances& given, std::string_view workspace,
-                std::span<const KeyState> keys)
-        : given_(given), workspace_(given.state.workspace(workspace)->document), keys_(keys) {
+    OwnerLimits(const Circumstances& given, std::span<const KeyState> keys)
+        : given_(given), keys_(keys) {
         for (const KeyState& key : keys)
             if (!key.revoked_at && is_lasting(key)) with_lasting_key_.insert(key.environment);
     }
@@ -71,7 +70,7 @@ private:
     }
 
     bool is_lasting(const KeyState& key) const {
-        return !key.settings.expires_at || is_renewable(workspace_, key);
+        return !key.settings.expires_at || is_renewable(given_, key);
     }
 
     // An expiry that the owner has chosen is no limit. True if in doubt.
@@ -106,7 +105,6 @@ private:
     }
 
     const Circumstances& given_;
-    const WorkspaceDocument& workspace_;
     std::span<const KeyState> keys_;
     std::set<std::string_view> with_lasting_key_;  // environments
     mutable std::size_t reads_ = 0;
@@ -116,7 +114,7 @@ private:
 
 Result<void> require_no_better_terms(const Circumstances& given, const OwnerRecords& owned,
                                      const KeyState& key) {
-    const OwnerLimits limits(given, key.workspace, owned.keys);
+    const OwnerLimits limits(given, owned.keys);
     const auto is_outside = [&](const KeyState& account) {
         return key.settings.account != account.id;
     };
@@ -141,7 +139,7 @@ void warn_of_escaped_limits(const Circumstances& given, std::string_view workspa
     // Most owners have no such key, and an adoption of thousands then copies no records.
     if (!given.state.any_key_of_owner(workspace, owner, is_restricted)) return;
     const OwnerRecords owned = records_of(given, workspace, owner);
-    const OwnerLimits limits(given, workspace, owned.keys);
+    const OwnerLimits limits(given, owned.keys);
     adopted.warnings.suspended_key = !adopted.is_suspended && limits.any_key(is_suspended);
     adopted.warnings.allowed_ips = limits.any_key(has_addresses);
     adopted.warnings.allowed_origins = limits.any_key([&](const KeyState& key) {

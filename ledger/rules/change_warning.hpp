@@ -14,7 +14,9 @@ enum class WarningKind : std::uint8_t {
     limit_removed,        // the limit
     period_differs,       // the quota
     meter_removed,        // the meter
-    quota_ignored,        // the free environment
+    grace_cut_short,      // the key's expiry before the rotation
+    older_token_ended,    // when the edge group's token would have ended
+    outlives_maximum,     // the maximum, and the latest expiry that it allows
     overage_unreachable,  // the quota with overage, and the one that denies first
     rule_takes_over,      // the invitation, and a rule that it has outranked
 };

@@ -281,8 +281,9 @@ struct UseRow {
     std::int64_t credits_spent = 0, debt_refunded = 0;
     Sparse<RowMeters> meters{};  // since format 6
     bool is_of_removed_day() const { return (cost > 0 || count > 0) && used_at > last; }
-    // Whether it counts towards the key's last use.
     bool is_valid_check() const { return outcome == Outcome::valid && count > 0; }
+    // Whether it counts towards the last use of the key and its token.
+    bool is_use() const { return counts_as_use(outcome) && count > 0; }
     friend bool operator==(const UseRow&, const UseRow&) = default;
 };
 

@@ -142,7 +142,7 @@ const QuotaLimit* quota_spent_by(const KeysUsed& used, const KeyState& key) {
 void evolve(KeyUse& use, const UseRow& row, const QuotaLimit* quota, std::uint64_t seq) {
     use.total = row.total;
     use.last_seq = seq;
-    if (row.is_valid_check()) {
+    if (row.is_use()) {
         use.last_used_at = use.last_used_at ? std::max(*use.last_used_at, row.last) : row.last;
     }
     if (row.meters) restate_meters(use, row.meters->balances);

@@ -63,7 +63,7 @@ struct EndedWindow {
 // What its uses have made of it; changes often, and is not part of its revision.
 struct KeyUse {
     std::uint64_t total = 0;                // checks counted, of any outcome
-    std::optional<Timestamp> last_used_at;  // newest valid one
+    std::optional<Timestamp> last_used_at;  // see counts_as_use()
     std::uint64_t last_seq = 0;             // newest event that speaks of the key, of any kind
     std::uint64_t quota_spent = 0;          // in the window of `quota_window`
     std::int64_t quota_window = 0;          // its number: see quota.hpp

@@ -125,9 +125,10 @@ enum class Refusal : std::uint8_t {
     too_many_edges,
     edge_not_found,
     edge_not_silent,
-    edge_too_old,    // a running edge could not read what would be written
-    edge_run_ended,  // or is unknown: the edge must start a new run, with a larger boot
-    edge_refused,    // its number is taken, or what it says is malformed or outside its group
+    edge_too_old,      // a running edge could not read what would be written
+    edge_run_ended,    // or is unknown: the edge must start a new run, with a larger boot
+    edge_refused,      // its number is taken, or what it says is malformed or outside its group
+    free_environment,  // a quota for a key whose checks cost nothing
 };
 
 struct Rejection {

@@ -80,6 +80,23 @@ const Webhook* webhook_named(const Webhooks& webhooks, std::string_view name) {
     return nullptr;
 }
 
+namespace {
+
+// As with a key's tokens, a rotation ends every replaced secret with its grace period at the
+// latest.
+void keep_earlier_secrets(Webhook& webhook, const WebhookSet& rotation, Timestamp time) {
+    constexpr std::size_t earlier_secrets_max = 30;  // each adds 48 bytes to a header
+    auto& earlier = webhook.earlier_secrets;
+    if (webhook.older_secret) earlier.push_back(*webhook.older_secret);
+    const Timestamp end = rotation.older_secret ? rotation.older_secret->valid_until : time;
+    for (OlderWebhookSecret& secret : earlier)
+        secret.valid_until = std::min(secret.valid_until, end);
+    std::erase_if(earlier, [&](const auto& secret) { return secret.valid_until <= time; });
+    if (earlier.size() > earlier_secrets_max) earlier.erase(earlier.begin());
+}
+
+}  // namespace
+
 void evolve(Webhooks& webhooks, const Envelope& envelope, const WebhookSet& set) {
     if (set.types == 0) {
         webhooks.erase(set.webhook);
@@ -90,6 +107,7 @@ void evolve(Webhooks& webhooks, const Envelope& envelope, const WebhookSet& set)
         webhook.created_seq = envelope.seq;
         webhook.created_at = envelope.time;
     }
+    if (set.secret_id != webhook.secret_id) keep_earlier_secrets(webhook, set, envelope.time);
     webhook.id = set.webhook;
     webhook.workspace = set.of_workspace;
     webhook.url = set.url.value;

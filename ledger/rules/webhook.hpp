@@ -54,6 +54,8 @@ struct Webhook {
     std::uint64_t secret_id = 0;
     std::optional<OlderWebhookSecret> older_secret{};
     std::string name{};
+    // Replaced before `older_secret`, and oldest first. None ends later than that one.
+    std::vector<OlderWebhookSecret> earlier_secrets{};
 
     // The stored defaults lack `unused`, which came later than they did.
     NoticeTypes wanted_types() const {

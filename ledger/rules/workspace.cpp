@@ -23,6 +23,9 @@ std::uint32_t format_of_document(const WorkspaceDocument& document) {
     for (const WorkspaceField& row : workspace_table)
         if (row.format > format && std::visit(is_set, row.member)) format = row.format;
     // These parts came in a later format than their field.
+    if (document.require_customer != false)
+        format =
+            std::max(format, document.require_customer ? membership_format : default_owners_format);
     if (has_free_environment(document)) format = std::max(format, free_environments_format);
     if (const auto& portal = document.portal) {
         const auto is_for_scope = [](const auto& text) { return text.first.contains(':'); };
@@ -31,6 +34,13 @@ std::uint32_t format_of_document(const WorkspaceDocument& document) {
         if (portal->statements) format = std::max(format, meters_format);
     }
     return format;
+}
+
+void note_lifetime(std::vector<PastLifetime>& lifetimes, std::uint64_t seq,
+                   const WorkspaceDocument& document) {
+    const auto& maximum = document.max_key_lifetime;
+    if (lifetimes.empty() ? maximum.has_value() : maximum != lifetimes.back().maximum)
+        lifetimes.push_back({seq, maximum});
 }
 
 Duration stale_allowance(const WorkspaceDocument& document) {

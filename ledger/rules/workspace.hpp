@@ -97,9 +97,11 @@ struct WorkspaceDocument {
     std::optional<Duration> suspend_unused_after{};
     // Limits OnStale::serve. It is kept under `deny`, so that switching back doesn't lift it.
     std::optional<Duration> stale_for{};
-    std::string default_plan{};     // a new owner becomes a customer on it, with their first key
-    bool require_customer = false;  // every new key must belong to a customer
-    bool has_customer_rules() const { return require_customer || !default_plan.empty(); }
+    std::string default_plan{};  // a new owner becomes a customer on it, with their first key
+    // Whether every new key must belong to a customer. If the document doesn't say, only a key with
+    // an owner must, and only once the workspace has customers.
+    std::optional<bool> require_customer = false;
+    bool has_customer_rules() const { return require_customer == true || !default_plan.empty(); }
     std::vector<ResourceScopes> resource_scopes{};  // by kind; other kinds have no limit
     std::vector<TokenPlace> token_from{};           // besides Authorization: Bearer and X-Api-Key
     std::vector<Meter> meters{};                    // sorted by name
@@ -118,8 +120,8 @@ struct WorkspaceField {
     enum class TextForm : std::uint8_t { prose, slug, tag };
 
     std::string_view name;  // in JSON
-    AnyWorkspaceMember<std::string, bool, std::optional<Duration>, EmptyScopes, OnStale, Locale,
-                       std::vector<Environment>, std::vector<ScopeEntry>,
+    AnyWorkspaceMember<std::string, std::optional<bool>, std::optional<Duration>, EmptyScopes,
+                       OnStale, Locale, std::vector<Environment>, std::vector<ScopeEntry>,
                        std::vector<ResourceScopes>, std::vector<TokenPlace>, std::vector<Meter>,
                        std::optional<ErrorDialect>, std::optional<PortalSettings>>
         member;
@@ -161,7 +163,7 @@ inline constexpr auto workspace_table = [] {
         {"suspendUnusedAfter", &Document::suspend_unused_after, 4, if_set, "suspend-unused-after",
          {.least = 24h, .greatest = std::chrono::days(3650)}},
         {"defaultPlan", &Document::default_plan, 5, if_set, "default-plan", {.text = slug}},
-        {"requireCustomer", &Document::require_customer, 5, if_set, "require-customer"},
+        {"requireCustomer", &Document::require_customer, 1, if_set, "require-customer"},
         {"tokenFrom", &Document::token_from, token_from_format, if_set, "token-from"},
         {"meters", &Document::meters, 6, if_set, "meter"},
         {"derivedTokens", &Document::max_token_lifetime, 4, if_set, "derived-tokens",
@@ -188,6 +190,16 @@ struct WorkspaceState {
     Plans plans{};  // their events leave `revision` and `seq` alone
     friend bool operator==(const WorkspaceState&, const WorkspaceState&) = default;
 };
+
+// A workspace's `maxKeyLifetime` from that event on.
+struct PastLifetime {
+    std::uint64_t seq = 0;
+    std::optional<Duration> maximum{};
+};
+
+// Adds the workspace's maximum, if it differs from the last one. At first it has none.
+void note_lifetime(std::vector<PastLifetime>& lifetimes, std::uint64_t seq,
+                   const WorkspaceDocument& document);
 
 // How long after its last lease began a node may still answer checks: zero under `deny`, and
 // Duration::max() if there is no limit.

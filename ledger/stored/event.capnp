@@ -628,7 +628,7 @@ struct WorkspaceDocument {
   staleFor @13 :Int64;  # since format 5; likewise
   resourceScopes @14 :List(ResourceScopes);  # since format 5
   defaultPlan @15 :Text;  # since format 5
-  requireCustomer @16 :UInt64;  # since format 5; 0 or 1
+  requireCustomer @16 :UInt64;  # since format 5; 0 or 1; since format 8, 2 if it isn't stated
   tokenFrom @17 :List(TokenPlace);  # since format 6
   meters @18 :List(Meter);          # likewise
 }

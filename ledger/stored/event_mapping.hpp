@@ -336,6 +336,7 @@ bool map(auto io, schema::WorkspaceDocument field, Of<WorkspaceDocument> auto& d
     auto& [slug, name, prefix, environments, scopes, empty_scopes, on_stale, locale, errors, portal,
            max_key_lifetime, max_token_lifetime, suspend_unused_after, stale_for, default_plan,
            require_customer, resource_scopes, token_from, meters] = document;
+    unsigned required = require_customer ? unsigned{*require_customer} : 2U;
     return io(field.locale(locale), field.empty_scopes(empty_scopes), field.on_stale(on_stale),
               field.slug(slug), field.name(name), field.prefix(prefix),
               field.environments(environments), field.scopes(scopes), field.errors(errors),
@@ -343,8 +344,10 @@ bool map(auto io, schema::WorkspaceDocument field, Of<WorkspaceDocument> auto& d
               field.max_token_lifetime(max_token_lifetime),
               field.suspend_unused_after(suspend_unused_after), field.stale_for(stale_for),
               field.resource_scopes(resource_scopes), field.default_plan(default_plan),
-              field.require_customer(require_customer), field.token_from(token_from),
-              field.meters(meters));
+              field.require_customer(required), field.token_from(token_from),
+              field.meters(meters)) &&
+           required <= 2 &&
+           derive(require_customer, required == 2 ? std::nullopt : std::optional(required == 1));
 }
 
 bool map(auto io, schema::Meter field, Of<Meter> auto& meter) {

@@ -367,7 +367,7 @@ std::optional<UseRowsPlace> read_packed_head(ByteReader& in, std::string& leaf) 
 
 void count_row(UsesOfKey& uses, const UseRow& row) {
     uses.total = std::max(uses.total, row.total);
-    if (row.is_valid_check() && uses.last_valid < row.last) uses.last_valid = row.last;
+    if (row.is_use() && uses.last_use < row.last) uses.last_use = row.last;
 }
 
 std::optional<UsesOfKey> packed_uses_of_key(ByteReader in, const KeyId& key, std::uint64_t number) {

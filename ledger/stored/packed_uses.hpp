@@ -57,7 +57,7 @@ std::optional<std::string> unpack_uses(std::string_view packed, KeyNumbers* numb
 struct UsesOfKey {
     Timestamp recorded_at{};
     std::uint64_t total = 0;
-    std::optional<Timestamp> last_valid{};
+    std::optional<Timestamp> last_use{};
     friend bool operator==(const UsesOfKey&, const UsesOfKey&) = default;
 };
 // Reads a leaf, packed or not. In a packed one it skips the rows of other keys, so it needs only

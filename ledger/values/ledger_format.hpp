@@ -31,6 +31,7 @@
 //           meters and named limits; a plan's `scopes`; `statements` of a portal
 //   7       `overage` of a plan's quota, and of a customer's quota override
 //   8       `past` of KeyCreated
+//           a workspace that doesn't state `requireCustomer`
 //
 // Every format is read, but none below 6 is written. A new ledger begins with a LedgerStarted and a
 // FormatRaised. An older one gets a FormatRaised to 6 before any other decision, whatever its nodes
@@ -71,7 +72,7 @@ inline constexpr std::uint32_t membership_format = 5;
 inline constexpr std::uint32_t token_from_format = 6;
 inline constexpr std::uint32_t split_format = 6, free_environments_format = 6;
 inline constexpr std::uint32_t quota_overage_format = 7;
-inline constexpr std::uint32_t key_past_format = 8;
+inline constexpr std::uint32_t key_past_format = 8, default_owners_format = 8;
 
 // Each node and light edge says up to which format it reads whenever it starts, behind its version:
 // "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". Replay gives a ledger

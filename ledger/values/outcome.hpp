@@ -30,6 +30,12 @@ enum class Outcome : std::uint8_t {
 inline constexpr std::size_t outcomes_count = 16;
 inline constexpr auto last_outcome = static_cast<Outcome>(outcomes_count - 1);
 
+// A client that only a limit has denied still depends on its token.
+constexpr bool counts_as_use(Outcome outcome) {
+    return outcome == Outcome::valid || outcome == Outcome::rate_limited ||
+           outcome == Outcome::quota_exceeded;
+}
+
 std::string_view to_text(Outcome outcome);
 std::optional<Outcome> parse_outcome(std::string_view text);
 

@@ -314,10 +314,10 @@ void write_workspace_members(JsonWriter& writer, const WorkspaceDocument& docume
     for (const WorkspaceField& field : workspace_table) {
         const auto write = [&]<class Value>(WorkspaceMember<Value> member) {
             const Value& value = document.*member;
-            const bool is_absent =
-                field.presence == WorkspaceField::Presence::if_set && value == Value{};
+            const bool is_absent = field.presence == WorkspaceField::Presence::if_set &&
+                                   (value == Value{} || document.slug == system_slug);
             if (other ? value == other->*member : is_absent) return;
-            if (is_absent && !std::is_same_v<Value, bool>)
+            if (is_absent)
                 writer.field(field.name, nullptr);
             else
                 WorkspaceWriter{writer.key(field.name), field.allowed}.write(value);

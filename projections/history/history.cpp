@@ -404,7 +404,7 @@ void History::tell_use(PastKey& past, std::uint64_t uses_from, std::uint64_t unt
     }
 }
 
-// An event holds no use that is later than itself: once one is older than the last valid use that
+// An event holds no use that is later than itself: once one is older than the last use that
 // was found, no older event has a later one.
 bool History::tell_last_use(PastKey& past, std::span<const std::uint64_t> seqs,
                             const std::optional<PastSummary>& summary) const {
@@ -421,7 +421,7 @@ bool History::tell_last_use(PastKey& past, std::span<const std::uint64_t> seqs,
         is_settled = !used || used->recorded_at < use.last_used_at;
         if (is_settled) break;
         use.total = std::max(use.total, used->total);
-        use.last_used_at = std::max(use.last_used_at, used->last_valid);
+        use.last_used_at = std::max(use.last_used_at, used->last_use);
     }
     past.use.total = use.total;
     past.use.last_used_at = use.last_used_at;
@@ -498,6 +498,14 @@ std::optional<WorkspaceState> History::workspace_at(
     };
     log_.rows(Family::access, first, workspace_prefix_end(slug), go_on);
     return workspace;
+}
+
+std::vector<PastLifetime> History::key_lifetimes(std::string_view slug, std::uint64_t seq) const {
+    std::vector<PastLifetime> lifetimes;
+    workspace_at(slug, seq, [&](const WorkspaceState& workspace) {
+        note_lifetime(lifetimes, workspace.seq, workspace.document);
+    });
+    return lifetimes;
 }
 
 History::ScopeRules History::scope_rules(std::string_view slug, std::uint64_t seq) const {

@@ -109,6 +109,8 @@ public:
     std::optional<WorkspaceState> workspace_at(
         std::string_view slug, std::uint64_t seq,
         const std::function<void(const WorkspaceState&)>& each = {}) const;
+    // Each change of its `maxKeyLifetime` up to `seq`, oldest first.
+    std::vector<PastLifetime> key_lifetimes(std::string_view slug, std::uint64_t seq) const;
     // Each change of its `emptyScopes` or `resourceScopes` up to `seq`, by the seq of the event.
     // The documents have only these two members.
     using ScopeRules = std::vector<std::pair<std::uint64_t, WorkspaceDocument>>;

@@ -1,6 +1,6 @@
 #pragma once
-// Finds checks that only a rate limit or quota denied. They don't set a key's time of last use, but
-// its client still depends on it, so nothing may call such a key unused.
+// Finds checks that only a rate limit or quota denied. Summaries of programs up to 0.6.0 leave them
+// out of a key's last use, but nothing may call such a key unused.
 
 #include "projections/history/history.hpp"
 

@@ -52,7 +52,7 @@ void SecretUseSearch::close_those_settled(Timestamp time) {
 
 void SecretUseSearch::take(const KeysUsed& used) {
     for (const UseRow& row : used.rows) {
-        if (row.key != key_ || !row.is_valid_check()) continue;
+        if (row.key != key_ || !row.is_use()) continue;
         for (const Open& open : open_)
             if (open.version == row.secret_version)
                 times_[open.place] = std::max(times_[open.place], std::optional(row.last));

@@ -146,10 +146,12 @@ void fields(auto& io, MaybeConst<Webhook> auto& webhook) {
     const std::optional<WebhookId> parsed = parse_webhook_id(id);
     io.require(parsed.has_value());
     if (parsed) io.derive(webhook.id, *parsed);
-    const auto [has_older_secret, has_name] =
-        io.flags(webhook.older_secret.has_value(), !webhook.name.empty());
+    const auto [has_older_secret, has_name, has_earlier_secrets] = io.flags(
+        webhook.older_secret.has_value(), !webhook.name.empty(), !webhook.earlier_secrets.empty());
     if (has_name) io(webhook.name);
     if (has_older_secret) io(io.present(webhook.older_secret));
+    if (has_earlier_secrets) io(webhook.earlier_secrets);
+    io.require(has_earlier_secrets == !webhook.earlier_secrets.empty());
 }
 
 namespace {

@@ -123,16 +123,21 @@ void workspace_fields(auto& io, auto& workspace) {
     io.up_to(document.on_stale, OnStale::serve);
     // The flags below are full, so newer ones share the byte of the locale.
     const auto [is_spanish, limits_scopes, has_customer_rules, has_token_places, has_free,
-                has_meters, sets_statements] =
+                has_meters, sets_statements, has_default_owners] =
         io.flags(document.locale == Locale::es, !document.resource_scopes.empty(),
                  document.has_customer_rules(), !document.token_from.empty(),
                  has_free_environment(document), has_meter_terms(workspace),
-                 document.portal && document.portal->statements.has_value());
+                 document.portal && document.portal->statements.has_value(),
+                 !document.require_customer.has_value());
     if (has_meters) io(document.meters);
     if (has_free)
         for (auto& environment : document.environments) io(environment.is_free);
     io.require(has_free == has_free_environment(document));
-    if (has_customer_rules) io(document.default_plan, document.require_customer);
+    bool requires_customer = document.require_customer == true;
+    if (has_customer_rules) io(document.default_plan, requires_customer);
+    io.require(!has_default_owners || !requires_customer);
+    io.derive(document.require_customer,
+              has_default_owners ? std::nullopt : std::optional(requires_customer));
     io.require(has_customer_rules == document.has_customer_rules());
     io.derive(document.locale, is_spanish ? Locale::es : Locale::en);
     if (limits_scopes) io(document.resource_scopes);

@@ -18,7 +18,7 @@
 
 namespace keyledger { inline namespace projections {
 
-inline constexpr std::uint32_t record_format_version = 14;
+inline constexpr std::uint32_t record_format_version = 15;
 // A quota's unit and anchor share a number, in which the anchor is multiplied by this.
 inline constexpr std::uint64_t calendar_units = 4;
 

@@ -45,7 +45,7 @@ void SecretUses::note(OfKey& uses, const SecretUse& use) {
 
 // Most keys have had one secret, and need no lock.
 void SecretUses::add(std::uint64_t seq, const UseRow& row) {
-    if (!row.is_valid_check()) return;
+    if (!row.is_use()) return;
     const auto found = keys_.find(row.key);
     if (found == keys_.end()) return;
     const std::scoped_lock lock(mutex_);

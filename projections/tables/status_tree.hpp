@@ -29,7 +29,7 @@ struct WorkspaceEntry;
 
 inline constexpr Duration unused_for_long = std::chrono::days(90);
 
-// A member that is empty matches all keys. `unused_since` sees only allowed checks; LimitedChecks
+// A member that is empty matches all keys. `unused_since` goes by KeyUse; LimitedChecks
 // rules out more keys.
 struct StatusFilter {
     std::vector<KeyStatus> statuses{};

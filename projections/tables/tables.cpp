@@ -584,9 +584,13 @@ void Tables::apply_summary(const Event& event, const UsageSummarized& summarized
         const bool agrees = is_told && digested_part(entry.use()) == digested_part(row.use);
         const bool is_complete = missing_ == MissingDetails::none;
         if (agrees && is_complete && entry.use().beyond_limit >= row.use.beyond_limit) continue;
+        // Programs up to 0.6.0 left denials by a limit out of the last use.
+        KeyUse counted = entry.use();
+        counted.last_used_at = std::min(counted.last_used_at, row.use.last_used_at);
+        const bool is_explained = is_told && digested_part(counted) == digested_part(row.use);
         set_use(entry, row.use);
         watch_balance(entry, seq);
-        if (!agrees && is_complete) summary_mismatches_ += 1;
+        if (!is_explained && is_complete) summary_mismatches_ += 1;
     }
     if (summarized.next == 0 && missing_ == MissingDetails::being_stated)
         missing_ = MissingDetails::none;

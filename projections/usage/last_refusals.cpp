@@ -17,7 +17,7 @@ constexpr std::size_t keys_recalled_per_step = 64;
 
 // The start of the key's newest minute with refusals, and their most frequent outcome.
 std::optional<LastRefusal> last_refused_minute(const EventLog& log, const KeyId& key,
-                                               Timestamp since, Timestamp now) {
+                                               Timestamp used, Timestamp since, Timestamp now) {
     constexpr BucketWidth width = BucketWidth::minute;
     std::optional<LastRefusal> found;
     const auto look_at = [&](std::string_view row_key, std::string_view value) {
@@ -28,6 +28,8 @@ std::optional<LastRefusal> last_refused_minute(const EventLog& log, const KeyId&
         const auto* most = std::max_element(all.begin() + 1, all.end());
         if (*most == 0) return true;
         found = LastRefusal{.at = row->start, .outcome = static_cast<Outcome>(most - all.begin())};
+        // If none was allowed, a last use in this minute was a denial by a limit.
+        if (all.front() == 0 && bucket_start(used, width) == row->start) found->at = used;
         return false;
     };
     log.rows_backward(Family::usage, usage_row_key(key, width, bucket_start(since, width)),
@@ -91,11 +93,11 @@ void LastRefusals::recall_key(const WorkspaceEntry& workspace, std::uint32_t pla
     const KeyUse use = present_key(tables_, key).use;
     const Timestamp used = use.last_used_at.value_or(Timestamp{});
     const Timestamp since = std::clamp(used, now - health_period, now - rate_refusal_lasts);
-    const std::optional<LastRefusal> minute = last_refused_minute(log_, key, since, now);
+    const std::optional<LastRefusal> minute = last_refused_minute(log_, key, used, since, now);
     if (!minute) return;
     note(workspace.number, {minute->at, place, minute->outcome});
-    if (minute->at != bucket_start(used, BucketWidth::minute)) return;
-    // A check also passed in that minute, and only the event says which came last.
+    if (minute->at != used && minute->at != bucket_start(used, BucketWidth::minute)) return;
+    // The key was also used in that minute, and only the event says what came last.
     const std::optional<Event> event = read_impersonal_event(log_, use.last_seq);
     if (!event) return;
     for (const UseRow& row : rows_of(*event))

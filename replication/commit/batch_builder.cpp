@@ -308,10 +308,14 @@ Result<Receipt> BatchBuilder::add(const Submission& submission, Readings* readin
     if (disk_.level != DiskLevel::ok && creates(submission, growing_.view()))
         return disk_refusal(disk_);
     Timestamp decided_at = now();
-    // Flushed checks are attributed by their time. Those of this millisecond came first, and later
-    // ones take the ledger's time.
-    if (changes_payer(submission.command))
-        decided_at = std::max(decided_at, clock_.now() + Duration(1));
+    // Flushed checks are attributed by their time, so the change must be later than every check
+    // that came first. Those have the clock's time, or the ledger's if the clock is behind it.
+    if (changes_payer(submission.command)) {
+        const bool is_new = creates(submission, growing_.view());
+        const Timestamp checked =
+            std::max(clock_.now(), is_new ? Timestamp{} : tables_.ledger_time());
+        decided_at = std::max(decided_at, checked + Duration(1));
+    }
     TRY(start_due_plans(submission.command, decided_at, readings));
     Decision decision = TRY(decide_from(readings, submission, decided_at));
     // The sequencer answers any refusal that follows a failed read as unavailable.

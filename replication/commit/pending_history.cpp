@@ -44,6 +44,7 @@ PastTerms terms_under(const PlanTerms& plan, const KeySettings& settings, Timest
 
 void PendingHistory::clear() {
     recent_.clear();
+    lifetimes_.clear();
     sealed_ = nullptr;
     returned_.clear();
     posted_seq_ = 0;
@@ -73,6 +74,24 @@ std::optional<std::vector<Event>> PendingHistory::life_cycle(const KeyId& id) co
     for (const SealedEvent& pending : *sealed_)
         if (pending.event.envelope.stream.key == id) events->push_back(pending.event);
     return events;
+}
+
+std::vector<PastLifetime> PendingHistory::key_lifetimes(const std::string& workspace) const {
+    const auto [known, is_new] = lifetimes_.try_emplace(workspace);
+    if (is_new)
+        known->second =
+            History(log_, tables_.use_tail()).key_lifetimes(workspace, tables_.applied());
+    std::vector<PastLifetime> lifetimes = known->second;
+    if (!sealed_ || view_.workspace(workspace)->seq < tables_.next_seq()) return lifetimes;
+    for (const SealedEvent& pending : *sealed_) {
+        const Envelope& envelope = pending.event.envelope;
+        if (envelope.workspace != workspace) continue;
+        if (const auto* created = get_if<WorkspaceCreated>(&pending.event.body))
+            note_lifetime(lifetimes, envelope.seq, created->document);
+        if (const auto* changed = get_if<WorkspaceChanged>(&pending.event.body))
+            note_lifetime(lifetimes, envelope.seq, changed->after);
+    }
+    return lifetimes;
 }
 
 // The changes of this batch appear as one.

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -40,6 +41,7 @@ public:
     std::optional<KeyId> account_at(const KeyId& id, Timestamp time) const override;
     std::vector<PastTerms> terms_since(const KeyId& id, Timestamp time) const override;
     std::optional<std::vector<Event>> life_cycle(const KeyId& id) const override;
+    std::vector<PastLifetime> key_lifetimes(const std::string& workspace) const override;
     bool has_returned(const KeyId& id, const LeaseTag& run, std::uint64_t after) const override;
     std::optional<Timestamp> joined_start(const KeyId& id, Timestamp boundary) const override;
     BookMarks book_marks() const override;
@@ -63,6 +65,8 @@ private:
     // By seq. The commands that return from their reads all lack the same last few events, and the
     // customers of a report all ask for the same edit of their plan.
     mutable std::map<std::uint64_t, std::optional<Event>> recent_;
+    // By workspace, as committed. An adoption or a portal asks once for each key.
+    mutable std::map<std::string, std::vector<PastLifetime>> lifetimes_;
 
     // The rest describes the batch, which the log doesn't show yet.
     const std::vector<SealedEvent>* sealed_ = nullptr;

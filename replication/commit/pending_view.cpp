@@ -356,6 +356,14 @@ const KeyState* PendingView::customer(std::string_view workspace, std::string_vi
     return committed && matches(key(committed->id)) ? key(committed->id) : nullptr;
 }
 
+bool PendingView::has_customers_in(std::string_view workspace) const {
+    const WorkspaceEntry* entry = tables_.find_workspace(workspace);
+    return (entry != nullptr && entry->customers.size() > 0) ||
+           std::ranges::any_of(new_customers_, [&](const auto& customer) {
+               return workspace_of_key(customer.second) == workspace;
+           });
+}
+
 PlanUsers PendingView::plan_users(std::string_view workspace, std::string_view slug) const {
     const WorkspaceEntry* entry = tables_.find_workspace(workspace);
     PlanUsers users = entry ? entry->plan_counts.of(slug) : PlanUsers{};

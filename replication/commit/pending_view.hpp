@@ -88,6 +88,7 @@ public:
     bool has_customers() const override {
         return tables_.has_customers() || !new_customers_.empty();
     }
+    bool has_customers_in(std::string_view workspace) const override;
     const QuotaLeases& quota_leases(const KeyId& id) const override;
     const QuotaLease* carried_lease(const KeyId& id, const LeaseTag& run) const override {
         return carried_.find(id, run);

@@ -11,7 +11,7 @@ namespace {
 
 // A snapshot's key and workspace records are those of the tables. If their layout changes by more
 // than a flag of a new ledger format, which older edges never get, the feed needs a new version.
-static_assert(record_format_version == 14, "check that edges of older versions can read snapshots");
+static_assert(record_format_version == 15, "check that edges of older versions can read snapshots");
 
 // No checkpoint begins like this, because the name of a log has no spaces. The signature's key
 // names the ledger, and the body names the group.

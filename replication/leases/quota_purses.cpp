@@ -67,10 +67,11 @@ struct QuotaPurses::Purse {
                left() <= state.quota()->limit / held_limit_parts;  // it may have shrunk meanwhile
     }
 
-    // Idle units go back if they are many, or if the ledger has recorded only denials since the
-    // last look: a costly check elsewhere may need them.
+    // Idle units go back if they are many, or if the checks that the ledger has recorded since the
+    // last look took no units, as denials do: a costly check elsewhere may need them.
     bool is_needed_elsewhere(const KeyUse& use, std::uint64_t share) const {
-        const bool was_denied = use.total > seen.total && use.last_used_at == seen.last_used_at;
+        const bool was_denied = use.total > seen.total && use.quota_spent == seen.quota_spent &&
+                                use.credits == seen.credits;
         return demand() == 0 &&
                (was_denied || left() > std::min(share, 2 * slow_checks_max * cost));
     }

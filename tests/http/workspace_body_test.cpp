@@ -67,6 +67,7 @@ TEST_CASE("what a document leaves out has its default") {
         expected.name = "Acme";
         expected.prefix = "ac";
         expected.environments = {{"live", "live", std::nullopt}};
+        expected.require_customer.reset();
         CHECK(body->document == expected);
         CHECK(body->document.empty_scopes == EmptyScopes::none);
         CHECK(body->document.on_stale == OnStale::deny);

@@ -200,7 +200,8 @@ TEST_CASE("a workspace shows what it was made of, then what changed") {
     CHECK(data_of(event_of(WorkspaceCreated{document})) ==
           R"({"slug":"acme","name":"Acme","prefix":"ac",)"
           R"("environments":[{"name":"live","tag":"live","rateLimit":null}],"scopes":[],)"
-          R"("emptyScopes":"none","onStale":"deny","locale":"en","errors":null,"portal":null})");
+          R"("emptyScopes":"none","onStale":"deny","locale":"en","errors":null,"portal":null,)"
+          R"("requireCustomer":false})");
     WorkspaceDocument after = document;
     after.name = "Acme 2";
     after.empty_scopes = EmptyScopes::all;

@@ -19,12 +19,14 @@ void ModelView::apply(const Event& event, const Digest& leaf) {
     const KeyId* id = key_of(event.body);
     if (const WorkspaceState* of = id ? workspace(envelope.workspace) : nullptr)
         resolve_plan(keys.at(*id), of->plans);
+    if (envelope.stream.kind == StreamKind::key) life_cycles[envelope.stream.key].push_back(event);
     seq += 1;
 }
 
 void ModelView::apply_workspace(const Event& event, const std::string& slug) {
     REQUIRE((holds_alternative<WorkspaceCreated>(event.body) || workspaces.contains(slug)));
     evolve(workspaces[slug], event);
+    note_lifetime(lifetimes[slug], event.envelope.seq, workspaces[slug].document);
 }
 
 void ModelView::apply_plan_event(const Event& event, const PlanSet& set) {

@@ -57,6 +57,8 @@ public:
     std::map<Digest, KeyId> digests;
     std::vector<Envelope> envelopes;
     std::vector<PastChange> changes;
+    std::map<KeyId, std::vector<Event>> life_cycles;
+    std::map<std::string, std::vector<PastLifetime>> lifetimes;
     std::map<KeyId, QuotaLeases> leases;
     BookMarks marks;
     std::uint64_t seq = 0;
@@ -86,8 +88,11 @@ private:
         const auto named = key(id)->named_limits();
         return {{time, key(id)->quota(), {named.begin(), named.end()}}};
     }
-    std::optional<std::vector<Event>> life_cycle(const KeyId&) const override {
-        return std::vector<Event>();
+    std::optional<std::vector<Event>> life_cycle(const KeyId& id) const override {
+        return key(id)->workspace == system_slug ? std::vector<Event>() : life_cycles.at(id);
+    }
+    std::vector<PastLifetime> key_lifetimes(const std::string& slug) const override {
+        return lifetimes.at(slug);
     }
     bool has_returned(const KeyId&, const LeaseTag&, std::uint64_t) const override { return true; }
     std::optional<Timestamp> joined_start(const KeyId&, Timestamp) const override { return {}; }

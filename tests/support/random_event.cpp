@@ -162,7 +162,7 @@ public:
         drawn.max_key_lifetime = maybe([&] { return window(); });
         drawn.max_token_lifetime = maybe([&] { return window(); });
         drawn.default_plan = text();
-        drawn.require_customer = number<std::uint32_t>() % 2 == 1;
+        drawn.require_customer = maybe([&] { return number<std::uint32_t>() % 2 == 1; });
         drawn.stale_for = maybe([&] { return window(); });
         drawn.suspend_unused_after = maybe([&] { return window(); });
         drawn.errors = maybe([&] {

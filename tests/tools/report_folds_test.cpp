@@ -166,6 +166,13 @@ TEST_CASE("a use that was let through after a revocation is counted, and by how 
     CHECK(number_at(straddling, "acceptedAfterMs") == 2);
 }
 
+TEST_CASE("in the millisecond of a revocation, refusals came after it, and allowed checks before") {
+    const JsonValue item = folded({{"valid", 1000ms, 1000ms, 5}, {"revoked", 1000ms, 1000ms, 3}});
+    CHECK(number_at(item, "refusedAfter") == 3);
+    CHECK(number_at(item, "firstRefusalMs") == 0);
+    CHECK(number_at(item, "acceptedAfter") == 0);
+}
+
 TEST_CASE("a refusal before the revocation, of a secret that had ended, is none after it") {
     const JsonValue item = folded({{"revoked", 100ms, 900ms, 3}});
     CHECK(number_at(item, "refusedAfter") == 0);

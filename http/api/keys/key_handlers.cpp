@@ -10,9 +10,11 @@
 #include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/read_watch.hpp"
+#include "ledger/policy/key_lifetime.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/values/secret.hpp"
 #include "projections/history/secret_use_search.hpp"
+#include "projections/history/stored_keys.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
@@ -93,10 +95,19 @@ ChangeOrProblem act(AdminDoor& door, Exchange& exchange, KeyId key) {
                        .answer = changed_key_answer(door, exchange, key)};
 }
 
+// Reads the disk.
+bool had_renewable_expiry(const AdminDoor& door, const PastKey& past) {
+    const KeyState& key = past.state;
+    if (!key.has_token() || !key.settings.expires_at) return false;
+    const auto events = StoredKeys(door.tables(), &door.history()).life_cycle(key.id, key.seq + 1);
+    return events &&
+           expiry_came_from_maximum(*events, door.history().key_lifetimes(key.workspace, key.seq));
+}
+
 // Answers with the key's or customer's document. Its status is judged at the time `at`.
 Responded answer_key(const AdminDoor& door, Exchange& exchange, int status, const PastKey& key,
-                     const SecretTimes& secrets, Timestamp at,
-                     const HealthReader* health = nullptr) {
+                     const SecretTimes& secrets, Timestamp at, const HealthReader* health = nullptr,
+                     std::optional<bool> renews = {}) {
     std::string body;
     JsonWriter writer(body);
     writer.begin_object();
@@ -106,6 +117,7 @@ Responded answer_key(const AdminDoor& door, Exchange& exchange, int status, cons
     else
         write_key_members(writer, key.state, use, at, secrets, reader_of(exchange));
     write_account_standing(writer, key.account_standing, at);
+    if (renews) writer.field("expiryRenews", *renews);
     if (!key.has_all_uses) writer.field("usesAsOf", key.uses_as_of);
     if (health) {
         const ReadGuard reading = door.tables().read();
@@ -234,9 +246,10 @@ asio::awaitable<Handled> create_key(AdminDoor& door, Exchange& exchange, const C
 
 asio::awaitable<Handled> show_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
                                   KeyId key) {
-    QueryReader query(exchange.request.query, {"asOf", "health"});
+    QueryReader query(exchange.request.query, {"asOf", "health", "renewal"});
     const std::optional<AskedMoment> as_of = query.moment("asOf", door.now());
     const bool wants_health = query.boolean("health").value_or(false);
+    const bool wants_renewal = query.boolean("renewal").value_or(false);
     if (as_of && wants_health)
         query.add_fault("health", FieldProblem::both_fields, {"asOf, health"});
     // The key may have been another customer's then.
@@ -273,10 +286,13 @@ asio::awaitable<Handled> show_key(AdminDoor& door, Exchange& exchange, const Cal
         past->use.last_used_at = std::max(past->use.last_used_at, time);
     HealthReader health(door.tables(), door.tables().workspace(past->state.workspace), then->at);
     if (wants_health) co_await prepare_health(door, health, past->state.is_account());
+    std::optional<bool> renews;
+    const auto find_renewal = [&] { renews = had_renewable_expiry(door, *past); };
+    if (wants_renewal) co_await door.history_thread().once(find_renewal);
     // A customer's billing period is read from its history.
     const ReadWatch reads;
     const Responded answered = answer_key(door, exchange, 200, *past, secrets->times(), then->at,
-                                          wants_health ? &health : nullptr);
+                                          wants_health ? &health : nullptr, renews);
     if (const auto status = reads.status(); !status) throw UnreadableLedger(status.error().what);
     co_return answered;
 }

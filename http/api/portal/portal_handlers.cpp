@@ -96,7 +96,7 @@ std::vector<std::string> limit_fields(const OwnerBounds& bounds) {
 // Whether an owner who is not a customer can have this session.
 Result<void, Rejection> check_portal_terms(const WorkspaceDocument& workspace,
                                            const OwnerBounds& bounds) {
-    if (workspace.require_customer) return Rejection{Refusal::customer_required, "/owner"};
+    if (workspace.require_customer == true) return Rejection{Refusal::customer_required, "/owner"};
     if (bounds.names_limits())
         return Rejection{Refusal::adoption_required, "/" + limit_fields(bounds).front()};
     return {};

@@ -6,7 +6,6 @@
 #include "ledger/rules/key_scopes.hpp"
 #include "projections/export/review_json.hpp"
 #include "projections/export/value_json.hpp"
-#include "projections/history/limited_checks.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/tables/identity_index.hpp"
 
@@ -91,11 +90,6 @@ private:
         writer_.field("currentRevision", key.revision);
         writer_.field("lastUsedAt", current->use.last_used_at);
         write_past(writer_, key.past);
-        const LimitedChecks limited(door_.history(),
-                                    current->use.last_used_at.value_or(key.created_at), door_.now(),
-                                    door_.tables().applied());
-        if (const auto time = limited.last(key.id, current->use))
-            writer_.field("lastLimitedAt", time);
         write_acting_party(writer_.key("createdBy"), envelope(key.created_seq));
         const auto decided = outcome == ReviewOutcome::already_revoked ? key.seq : decided_seq;
         write_review_decision(writer_, outcome, decided ? envelope(decided) : nullptr);

@@ -122,7 +122,9 @@ struct WorkspaceReader {
         if (allowed.text == slug) text = read_slug(json);
         if (allowed.text == tag) text = json.shaped(is_tag, FieldProblem::not_a_tag);
     }
-    void read(bool& truth) const { truth = json.boolean(); }
+    void read(std::optional<bool>& truth) const {
+        truth = json ? std::optional(json.boolean()) : std::nullopt;
+    }
     template <OneOf<EmptyScopes, OnStale, Locale> Word>
     void read(Word& word) const {
         word = static_cast<Word>(json.word({allowed.words[0], allowed.words[1]}).value_or(0));
@@ -171,6 +173,9 @@ void read_workspace(const JsonValue& json, FaultList& faults, WorkspaceBody& bod
         }
         read_remarks(members, body.remarks);
     });
+    // `system` has no customers, and doesn't show the field.
+    if (body.document.slug == system_slug && !body.document.require_customer)
+        body.document.require_customer = false;
 }
 
 std::string text_of(const WorkspaceDocument& document) {
@@ -249,6 +254,9 @@ Parsed<WorkspaceBody> parse_workspace_replacement(std::string_view body,
             into.document.slug = current.document.slug;
             // A client that doesn't know `meters` must not make the checks fail that name them.
             if (!json.find("meters")) into.document.meters = current.document.meters;
+            // Workspaces from before the default have `false`, although no file of theirs says so.
+            if (!json.find("requireCustomer") && current.document.require_customer == false)
+                into.document.require_customer = false;
             keep_statements_choice(json.find("portal"), current.document, into.document);
             keep_free_environments(document, current.document, into.document);
         });

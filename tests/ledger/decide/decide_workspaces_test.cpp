@@ -208,6 +208,7 @@ TEST_CASE("a workspace has the format of its latest field, even among older fiel
         {6, "environments", [](auto& d) { d.environments[0].is_free = true; }},
         {6, "tokenFrom", [](auto& d) { d.token_from = {{.header = "apikey"}}; }},
         {6, "meters", [](auto& d) { d.meters = {{"emails", {}}}; }},
+        {8, "requireCustomer", [](auto& d) { d.require_customer.reset(); }},
     };
     // clang-format on
     for (const WorkspaceField& row : workspace_table)

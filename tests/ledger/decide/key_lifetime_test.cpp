@@ -45,6 +45,7 @@ private:
     struct Key {
         Timestamp token_created;
         std::optional<Timestamp> expiry;
+        bool is_from_maximum = false;
     };
 
     Duration hours(int least, int most) { return std::chrono::hours(draw(engine_, least, most)); }
@@ -70,6 +71,7 @@ private:
         if (maximum_ && !key.expiry) key.expiry = key.token_created + *maximum_;
         if (!maximum_ || *key.expiry - key.token_created <= *maximum_) {
             REQUIRE(decision);
+            key.is_from_maximum = maximum_ && key.expiry == key.token_created + *maximum_;
             return true;
         }
         Then(decision).then(Rejection{
@@ -98,7 +100,7 @@ private:
             Then(submit(command)).then_nothing();
         else if (!key.expiry && maximum_ && key.token_created + *maximum_ <= now_)
             Then(submit(command)).then(Refusal::expiry_too_late);  // or null would end the key
-        else if (grant(key, command))
+        else if (grant(key, command) && key.expiry != keys_[number].expiry)
             keys_[number] = key;
     }
 
@@ -107,12 +109,13 @@ private:
         const Duration grace = hours(0, 20);
         const auto decision = submit(RotateKey{key_id(number), digest_of(++tokens_), "", grace});
         REQUIRE(decision);
-        if (maximum_ && key.expiry == key.token_created + *maximum_ && key.token_created != now_) {
-            // The old token must not live longer because of the new one.
-            const auto& rotated = get<KeyRotated>(decision->events.front().body);
-            REQUIRE(
-                (rotated.older_valid_until == std::max(now_, std::min(*key.expiry, now_ + grace))));
-            key.expiry = now_ + *maximum_;
+        // The old token must not live longer because of the new one.
+        const auto& rotated = get<KeyRotated>(decision->events.front().body);
+        const Timestamp end = std::min(key.expiry.value_or(Timestamp::max()), now_ + grace);
+        REQUIRE((rotated.older_valid_until == std::max(now_, end)));
+        if (key.is_from_maximum) {
+            key.expiry = maximum_ ? std::optional(now_ + *maximum_) : std::nullopt;
+            key.is_from_maximum = maximum_.has_value();
             ++renewed;
         }
         key.token_created = now_;

@@ -285,6 +285,12 @@ TEST_CASE("a use counts, and was the last use only if it was valid and newest") 
     CHECK(use.last_used_at == noon);
     CHECK(use.total == 8);
     CHECK(use.last_seq == 13);
+    for (const Outcome limit : {Outcome::rate_limited, Outcome::quota_exceeded}) {
+        row.outcome = limit;
+        row.last = *use.last_used_at + Duration(1);
+        evolve(use, row, nullptr, 14);
+        CHECK(use.last_used_at == row.last);
+    }
 }
 
 TEST_CASE("costs add up within a window, and begin anew in the next") {

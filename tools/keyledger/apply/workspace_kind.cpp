@@ -95,6 +95,10 @@ void plan_workspace(ConfigPlanner& planner, ConfigChange& change) {
     if (change.name == system_slug && change.shown)
         for (const char* field : {"prefix", "environments", "scopes", "emptyScopes", "onStale"})
             if (!stated.find(field)) copy_members(stated, *change.shown, {field});
+    // As in a replacement, a workspace keeps `false` unless the file says otherwise.
+    if (change.shown && !stated.find("requireCustomer") && change.shown->find("requireCustomer") &&
+        !true_at(*change.shown, "requireCustomer"))
+        copy_members(stated, *change.shown, {"requireCustomer"});
     const Parsed<WorkspaceBody> after = parse_workspace(to_json(stated));
     if (!after) return planner.refuse(after.faults());
     if (!change.shown) {

@@ -6,6 +6,8 @@
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/export_cursor.hpp"
 #include "ledger/log/export_log.hpp"
+#include "ledger/rules/account_standing.hpp"
+#include "ledger/rules/customer_status.hpp"
 #include "ledger/stored/leaf_links.hpp"
 #include "ledger/stored/removed_event.hpp"
 #include "projections/export/exported_event.hpp"
@@ -230,7 +232,18 @@ ExitCode print_keys(const Tables& tables, const std::optional<KeyId>& wanted, Ti
         if (wanted && entry.id != *wanted) continue;
         const KeyState key = entry.state();
         const KeyUse use = entry.use();
-        append_key(document, key, use, at, tables.secret_uses().times(key, use));
+        const KeyEntry* found =
+            key.settings.account ? tables.find_key(*key.settings.account) : nullptr;
+        const KeyState account = found ? found->state() : KeyState();
+        const auto standing = AccountStanding::of(found ? &account : nullptr);
+        // As in reports, readers take `active` for a key that worked.
+        KeyState judged = key;
+        standing.impose_on(judged);
+        JsonWriter writer(document);
+        write_key_members(writer.begin_object(), key, use, at, tables.secret_uses().times(key, use),
+                          KeyReader::administrator, customer_status_text(judged, at));
+        write_account_standing(writer, standing, at);
+        writer.end_object();
         if (!lines.write(document)) return ExitCode::error;
     }
     return lines.flush() ? ExitCode::success : ExitCode::error;

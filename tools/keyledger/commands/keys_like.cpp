@@ -83,11 +83,33 @@ Result<HttpCall, std::string> call_for(const Api& api, const JsonValue& key) {
     return api.call("POST", "/v1/workspaces/" + url_encoded(workspace) + "/keys", body.text());
 }
 
-Result<JsonValue, ExitCode> read_key(Api& api, const std::string& id) {
+HttpCall call_to_read(const Api& api, const std::string& id, Parameters parameters = {}) {
+    for (auto& as_of : parameters_of(api.line(), {{"as-of", "asOf"}}))
+        parameters.push_back(std::move(as_of));
     HttpCall call;
-    call.target =
-        "/v1/keys/" + url_encoded(id) + query_text(parameters_of(api.line(), {{"as-of", "asOf"}}));
-    return api.understand(api.ask_patiently(call), {"id", "workspace", "scopes"});
+    call.target = "/v1/keys/" + url_encoded(id) + query_text(parameters);
+    return call;
+}
+
+// An expiry that came from the workspace's maximum is no setting: the new key gets today's.
+Result<JsonValue, ExitCode> without_renewed_expiry(Api& api, JsonValue key) {
+    const std::string workspace = text_at(key, "workspace");
+    if (!time_at(key, "expiresAt") || api.line().has("expires-at") ||
+        api.line().value("workspace").value_or(workspace) != workspace)
+        return key;
+    const HttpAnswer answer =
+        api.ask_patiently(call_to_read(api, text_at(key, "id"), {{"renewal", "true"}}));
+    if (answer.status == 400) return key;  // the server is older, and can't tell
+    const JsonValue told = TRY(api.understand(answer, {"id"}));
+    if (true_at(told, "expiryRenews"))
+        std::erase_if(key.items, [](const JsonValue& one) { return one.name == "expiresAt"; });
+    return key;
+}
+
+Result<JsonValue, ExitCode> read_key(Api& api, const std::string& id) {
+    const HttpAnswer answer = api.ask_patiently(call_to_read(api, id));
+    JsonValue key = TRY(api.understand(answer, {"id", "workspace", "scopes"}));
+    return without_renewed_expiry(api, std::move(key));
 }
 
 // Shows each new key at once: its token is told this once.
@@ -383,16 +405,17 @@ ExitCode create_for_owner(Api& api) {
     NewKeys keys(api);
     Skipped skipped;
     const auto take = [&](const std::vector<JsonValue>& page) -> std::optional<ExitCode> {
-        for (const JsonValue& old_key : page) {
-            const std::string then = text_at(old_key, "status");
+        for (const JsonValue& listed_key : page) {
+            const std::string then = text_at(listed_key, "status");
             if (then == "revoked") continue;
             HttpCall call;
-            call.target = "/v1/keys/" + url_encoded(text_at(old_key, "id"));
+            call.target = "/v1/keys/" + url_encoded(text_at(listed_key, "id"));
             const JsonValue now = TRY(api.understand(api.ask_patiently(call), {"status"}));
             const bool is_revoked = text_at(now, "status") == "revoked";
             skipped.not_revoked += is_revoked ? 0 : 1;
             skipped.expired += is_revoked && then == "expired" ? 1 : 0;
             if (!is_revoked || then == "expired") continue;
+            const JsonValue old_key = TRY(without_renewed_expiry(api, listed_key));
             const bool was_suspended = !text_at(old_key, "suspendedAt").empty();
             if (const auto key = replacements.take(old_key, time_at(now, "revokedAt"))) {
                 const std::string what =

@@ -51,11 +51,12 @@ std::string lost_secret_advice(const Api& api, const JsonValue& response, Secret
                 (end ? " ends at " + to_rfc3339(*end) : " no longer works");
     }
     text += ". For a new " + secret_word(holder) + ", run `" + rotation_command(holder) + " " + id;
-    // Only keys keep more than one old secret.
-    if (end && holder == SecretOf::key)
-        text += " --grace " + api.line().value("grace").value_or("0s");
+    // An edge group keeps only one old token.
+    if (const auto grace = api.line().value("grace");
+        end && grace && holder != SecretOf::edge_group)
+        text += " --grace " + *grace;
     text += "`";
-    if (end && holder != SecretOf::key) text += ", which ends the old one at once";
+    if (end && holder == SecretOf::edge_group) text += ", which ends the old one at once";
     if (is_rotation && !end && holder == SecretOf::key &&
         text_at(record, "workspace") == "system") {
         text +=

@@ -33,7 +33,6 @@ constexpr std::array<Column, 12> review_item_columns{{
     {"DECISION", "decision"},
     {"BY", "decidedBy.name"},
     {"LAST USED", "lastUsedAt"},
-    optional_column("LAST LIMITED", "lastLimitedAt"),
     {"OWNER", "owner"},
     {"SCOPES", "scopes"},
     {"EFFECTIVE", "effective", effective_cell, true},

@@ -71,7 +71,7 @@ void add_workspace_fields(const CommandLine& line, RequestBody& body) {
             [&](WorkspaceMember<std::vector<ResourceScopes>>) { body.resource_scopes(); },
             [&](WorkspaceMember<std::vector<TokenPlace>>) { body.token_from(); },
             [&](WorkspaceMember<std::vector<Meter>>) { body.meters(); },
-            [&](WorkspaceMember<bool>) { body.json(flag, field.name); },
+            [&](WorkspaceMember<std::optional<bool>>) { body.json(flag, field.name); },
             [&](auto) { body.text(flag, field.name); }};
         std::visit(read_flag, field.member);
         if (field.allowed.inner.empty() || text.empty()) continue;

@@ -69,7 +69,9 @@ std::optional<JsonValue> narrower_in_workspace(const JsonValue& here, const Json
     const std::string& name = there.name;
     if (name == "name" || name == "prefix" || name == "locale" || name == "errors") return here;
     if (name == "emptyScopes") return there.text == "all" ? here : there;
-    if (name == "requireCustomer") return there.truth ? there : here;
+    // Unstated, it is stricter than false.
+    if (name == "requireCustomer")
+        return there.truth || (here.kind == JsonKind::boolean && !here.truth) ? there : here;
     if (name == "onStale") return there.text == "serve" ? here : there;
     if (name == "environments") return narrower_environments(here, lost);
     if (name == "resourceScopes") return narrower_resource_scopes(here, there);

@@ -63,8 +63,9 @@ private:
 
     void judge_plans(const JsonValue& workspace) {
         const std::string slug = text_at(workspace, "slug");
+        const JsonValue* const stated = workspace.find("requireCustomer");
         const bool accepts_any_owner =
-            !true_at(workspace, "requireCustomer") && text_at(workspace, "defaultPlan").empty();
+            stated && !stated->truth && text_at(workspace, "defaultPlan").empty();
         const bool serves_stale = text_at(workspace, "onStale") == "serve";
         if (!accepts_any_owner && !serves_stale) return;
         bool has_plans = false;
@@ -80,8 +81,8 @@ private:
         if (accepts_any_owner && has_plans)
             findings_.push_back(
                 {Health::warn, "customers",
-                 slug + " has plans, but neither requireCustomer nor defaultPlan, so a mistyped "
-                        "owner gets a key that has no plan and is on no statement",
+                 slug + " has plans, but requireCustomer is false and no defaultPlan is set, so a "
+                        "mistyped owner gets a key that has no plan and is on no statement",
                  "adopt its owners with `keyledger customers adopt`, then run `keyledger "
                  "workspaces update " +
                      slug + " --require-customer true` or set --default-plan"});
