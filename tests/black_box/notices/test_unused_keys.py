@@ -87,6 +87,14 @@ class UnusedKeys(WebhookCase, EdgeCase, MovedClockCase):
         self.assertNotIn("suspendedFor", json.dumps(self.act(idle.id, "resume")))
         self.assertEqual(self.code(idle.token), "valid")
 
+    def test_an_imported_key_counts_as_unused_from_its_import_whatever_its_past(self) -> None:
+        item = {"name": "old", "environment": "live", "scopes": [], "digest": "sha256:" + "5a" * 32}
+        item |= {"createdAt": "2020-01-01", "lastUsedAt": "2021-01-01"}
+        made = self.expect(self.root.post(f"{self.path}/keys:import", {"items": [item]}), 201)
+        document = self.document(made["items"][0]["id"])
+        warning = self.next_step(Key(document["id"], "", document), 25)["data"]
+        self.assertEqual((warning["unusedSince"], warning["final"]), (document["createdAt"], False))
+
     def test_only_a_deliberate_suspension_blocks_the_owner_in_the_portal(self) -> None:
         idle = self.key(self.home, owner="ana")
         self.warn_twice(idle)
