@@ -409,9 +409,7 @@ Result<KeyId> AdminDoor::customer_in_path(const Exchange& exchange) const {
 Result<void> AdminDoor::may_see(const Caller& caller, const KeyId& id) const {
     const ReadGuard reading = tables_.read();
     const KeyEntry* entry = tables_.find_key(id);
-    const Sight sight =
-        entry ? sight_of(caller.authority, entry->workspace.state.load()->document, entry->state())
-              : Sight::hidden;
+    const Sight sight = entry ? sight_of(caller.authority, entry->state()) : Sight::hidden;
     if (sight == Sight::visible) return {};
     if (sight == Sight::forbidden) return Rejection{Refusal::beyond_authority};
     return Rejection{Refusal::key_not_found, "", {to_text(id)}};

@@ -218,16 +218,13 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
       "Pertenece a demasiados grupos para que el proveedor los enumere. Un administrador puede "
       "asignar roles de aplicación en su lugar."}},
     {Refusal::person_blocked, "person_blocked", ApiError::forbidden,
-     {"An administrator has suspended or revoked your access.",
-      "Un administrador ha suspendido o revocado su acceso."}},
+     {"Your access was suspended or revoked, or your invitation can't be used. Ask an "
+      "administrator.",
+      "Su acceso se ha suspendido o revocado, o su invitación no se puede usar. Consulte a un "
+      "administrador."}},
     {Refusal::blocked_by_stronger, "blocked_by_stronger", ApiError::forbidden,
      {"This person was blocked by an administrator with a scope that you lack: {0}",
       "A esta persona la bloqueó un administrador con un permiso que usted no tiene: {0}"}},
-    {Refusal::would_widen, "would_widen", ApiError::forbidden,
-     {"Suspend the invitation {0} instead, or leave it suspended. Without it, a sign-on rule "
-      "could give the person a scope that you lack: {1}",
-      "Suspenda la invitación {0} en su lugar, o déjela suspendida. Sin ella, una regla de inicio "
-      "de sesión podría dar a la persona un permiso que usted no tiene: {1}"}},
     {Refusal::caller_descends, "caller_descends", ApiError::forbidden,
      {"Your access comes from this administrator, so somebody else must lift the block: {0}",
       "Su acceso procede de este administrador, así que otra persona debe desbloquearlo: {0}"}},

@@ -50,11 +50,6 @@ constexpr auto warning_rows = std::to_array<WarningRow>({
     {WarningKind::overage_unreachable, "overage_unreachable",
      {"Checks never reach the overage of `{0}`, because `{1}` denies them first.",
       "Las comprobaciones nunca llegan al exceso de `{0}`, porque `{1}` las deniega antes."}},
-    {WarningKind::rule_takes_over, "rule_takes_over",
-     {"Without the invitation {0}, the sign-on rules decide, and `{1}` would give more than it "
-      "did. To keep the person out, invite them again and suspend that invitation.",
-      "Sin la invitación {0} deciden las reglas de inicio de sesión, y `{1}` concedería más que "
-      "ella. Para impedir el acceso, invite de nuevo a la persona y suspenda esa invitación."}},
 });
 // clang-format on
 static_assert(has_row_for_each_value(warning_rows));

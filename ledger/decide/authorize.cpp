@@ -1,7 +1,6 @@
 #include "ledger/decide/authorize.hpp"
 
 #include "ledger/decide/decide_edges.hpp"
-#include "ledger/policy/admission.hpp"
 #include "ledger/policy/owner_bounds.hpp"
 #include "ledger/policy/widening.hpp"
 #include "ledger/rules/admin_grants.hpp"
@@ -95,6 +94,16 @@ Result<void> require_own_scopes(const Authority& authority, const std::vector<st
     return Rejection{Refusal::beyond_authority, std::move(field), {*beyond}};
 }
 
+// A portal session sees and revokes keys with any scopes, so that a leaked one is never out of its
+// owner's reach. It gets a token for a key, or changes it, only if it could have created it.
+Result<void> require_creatable(const Circumstances& given, const KeyState& key) {
+    const WorkspaceDocument* workspace = TRY(workspace_of(given, key.workspace));
+    const auto outside = out_of_bounds(*given.customer(), *workspace, key.environment,
+                                       key.settings.resource, key.scopes);
+    if (!outside) return {};
+    return Rejection{Refusal::beyond_authority, "", outside->value};
+}
+
 // Any administrator may sign in and out, whatever its scopes and workspace.
 bool signs_in_or_out(const Authority& authority, const Command& command) {
     if (const auto* open = get_if<OpenSession>(&command))
@@ -142,10 +151,6 @@ Result<void> authorize_admin_key(const Circumstances& given, const Draft& event)
     }
     const KeyState& key = *given.state.key(event.stream.key);
     TRY(require_own_scopes(authority, key.scopes, ""));
-    // An erasure keeps the blocks of those whom it revokes.
-    if (holds_alternative<KeyRevoked>(event.body) &&
-        !holds_alternative<EraseValues>(given.submission.command))
-        TRY(require_right_to_revoke(given, key));
     if (!widens(key, event.body)) return {};
     if (const auto* scoped = get_if<KeyScoped>(&event.body))
         TRY(require_own_scopes(authority, scoped->after, "/scopes"));
@@ -193,8 +198,7 @@ Result<void> authorize_event(const Circumstances& given, const Draft& event) {
 
 Result<void> require_reach(const Circumstances& given, const KeyState& key) {
     if (!given.authority) return {};
-    const WorkspaceDocument* workspace = TRY(workspace_of(given, key.workspace));
-    const Sight sight = sight_of(*given.authority, *workspace, key);
+    const Sight sight = sight_of(*given.authority, key);
     if (sight == Sight::hidden) return Rejection{Refusal::key_not_found, "", {to_text(key.id)}};
     if (sight == Sight::forbidden) return Rejection{Refusal::beyond_authority};
     TRY(require_workspace(*given.authority, key.workspace));
@@ -220,6 +224,8 @@ Result<void> authorize_command(const Circumstances& given) {
     const KeyState* key = demand.key ? given.state.key(*demand.key) : nullptr;
     if (!key) return {};
     TRY(require_reach(given, *key));
+    if (authority.bound_owner && !holds_alternative<RevokeKey>(command))
+        TRY(require_creatable(given, *key));
     if (is_sign_in(*key) && !holds_alternative<RevokeKey>(command))
         return Rejection{Refusal::is_session};
     // Its event is checked too, but the command may be refused first with advice to force it.

@@ -116,8 +116,7 @@ Result<void> require_new_identity(const Circumstances& given, const CreateKey& c
     for (const KeyState& person : namesakes) {
         if (!has_ended(person, given.now))
             return Rejection{Refusal::person_exists, "/email", {to_text(person.id)}};
-        if (!is_unclaimed_invitation(person) || !person.revoked_at)
-            TRY(require_right_to_readmit(given, person, "/email"));
+        TRY(require_right_to_readmit(given, person, "/email"));
     }
     return {};
 }

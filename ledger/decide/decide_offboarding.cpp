@@ -4,7 +4,6 @@
 #include "ledger/decide/decide_edges.hpp"
 #include "ledger/decide/decide_keys.hpp"
 #include "ledger/decide/decide_webhooks.hpp"
-#include "ledger/policy/admission.hpp"
 #include "ledger/policy/lineage.hpp"
 #include "ledger/policy/rule_removal.hpp"
 #include "ledger/rules/sign_in.hpp"
@@ -50,9 +49,7 @@ Result<Decision> ending_of(const Circumstances& given, const KeyId& id, KeyEndin
         return Rejection{Refusal::ends_caller, "", {to_text(id)}};
     TRY(require_reach(given, key));
     if (ending == KeyEnding::retire) return decision_on(given, RetireSecrets{id});
-    // Revoking a suspended invitation would lift its block.
-    const bool is_block = is_unclaimed_invitation(key) && key.suspended_at;
-    if (ending == KeyEnding::suspend || is_block) return decision_on(given, SuspendKey{id});
+    if (ending == KeyEnding::suspend) return decision_on(given, SuspendKey{id});
     return decision_on(given, RevokeKey{id});
 }
 

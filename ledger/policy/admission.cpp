@@ -1,8 +1,8 @@
 #include "ledger/policy/admission.hpp"
 
+#include "ledger/base/unicode.hpp"
 #include "ledger/policy/erased_blocks.hpp"
 #include "ledger/policy/lineage.hpp"
-#include "ledger/rules/admin_grants.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/scope.hpp"
 
@@ -43,6 +43,11 @@ Author inviter_of(const LedgerView& state, const KeyState& invitation) {
     return author_of(state, state.envelope(invitation.created_seq));
 }
 
+// Revoking an open invitation blocks nobody, and doesn't add to its suspension.
+bool is_blocked_by_revocation(const KeyState& key) {
+    return key.revoked_at && !is_unclaimed_invitation(key);
+}
+
 // Each suspension and revocation adds to the block, so that a weaker caller can't take it over. The
 // result's `key` is null if several administrators imposed it.
 Author blocker_of(const LedgerView& state, const KeyState& key) {
@@ -52,7 +57,8 @@ Author blocker_of(const LedgerView& state, const KeyState& key) {
         const auto* suspended = get_if<KeySuspended>(&event.body);
         if (suspended ? is_unused : holds_alternative<KeyResumed>(event.body)) blocks.clear();
         if (suspended) is_unused = suspended->unused;
-        if (suspended || (key.revoked_at && holds_alternative<KeyRevoked>(event.body)))
+        if (suspended ||
+            (is_blocked_by_revocation(key) && holds_alternative<KeyRevoked>(event.body)))
             blocks.push_back(event.envelope);
     }
     if (blocks.empty()) return {};
@@ -74,7 +80,7 @@ const std::string* first_lacking(const std::vector<std::string>& held,
 }
 
 bool is_blocked(const KeyState& key) {
-    return key.revoked_at || key.suspended_at;
+    return is_blocked_by_revocation(key) || key.suspended_at;
 }
 
 // Whether the ancestor may hold the credential of `key`, which may be null.
@@ -97,51 +103,63 @@ bool readmits(const LedgerView& state, const KeyState& invitation, const KeyStat
            (is_same_author(inviter, blocker) || !is_descendant(state, &invitation, person));
 }
 
-// An expired invitation must not give way to a stronger role. Anybody may tidy it away, but that
-// ends the block only if they have the role's scopes.
-bool withholds_role(const Circumstances& given, const KeyState& invitation, const RoleRule* role) {
-    if (!role || !has_lapsed(invitation, given.now) || !gives_more(role, invitation)) return false;
-    if (!invitation.revoked_at) return true;
-    const std::optional<Envelope> revocation = given.state.envelope(invitation.seq);
-    return !first_lacking(inviter_of(given.state, invitation).scopes, role->scopes) &&
-           (!revocation || first_lacking(author_of(given.state, revocation).scopes, role->scopes));
+// Whether the invitation keeps its person from the role when they can't take the invitation.
+bool withholds_role(const LedgerView& state, const KeyState& invitation, const RoleRule* role) {
+    return gives_more(role, invitation) && overrides_role(state, invitation, role);
 }
 
-// Returns the invitations that can decide the sign-in, newest first. A suspension outlasts expiry
-// and erasure, so such invitations go to `barred`. An address that the provider hasn't verified can
-// be blocked by an invitation, but not claim it.
-std::vector<KeyState> invitations_for(const Circumstances& given, const SignInPerson& command,
-                                      const RoleRule* role, std::vector<KeyState>& barred) {
-    if (command.email.empty()) return {};
-    std::vector<KeyState> all = erased_invitations(given.state, command.email), found;
-    given.state.each_key_of_owner(system_slug, command.email, [&](const KeyState& key) {
+// Newest first, including the erased ones that have a block record.
+std::vector<KeyState> invitations_to(const LedgerView& state, const std::string& address) {
+    if (address.empty()) return {};
+    std::vector<KeyState> all = erased_invitations(state, address);
+    state.each_key_of_owner(system_slug, address, [&](const KeyState& key) {
         if (is_unclaimed_invitation(key)) all.push_back(key);
     });
     std::ranges::sort(all, std::greater(), &KeyState::created_seq);
-    for (const KeyState& invitation : all) {
+    return all;
+}
+
+// Returns the invitations that can decide the sign-in, newest first. Those that can't be taken are
+// returned as revoked. A suspension outlasts its invitation, which then goes to `barred`. An
+// address that the provider hasn't verified can be refused by an invitation, but not take it.
+std::vector<KeyState> invitations_for(const Circumstances& given, const SignInPerson& command,
+                                      const RoleRule* role, std::vector<KeyState>& barred) {
+    std::vector<KeyState> found;
+    for (KeyState& invitation : invitations_to(given.state, command.email)) {
         const bool is_open = !has_ended(*given.state.key(invitation.id), given.now);
-        if (invitation.suspended_at && !invitation.revoked_at) {
+        if (invitation.suspended_at) {
             if (is_open)
                 found.push_back(invitation);
             else if (overrides_role(given.state, invitation, role))
                 barred.push_back(invitation);
-        } else if (is_open) {
-            // Older versions left invitations open when their inviter ended.
-            const KeyState* inviter = inviter_of(given.state, invitation).key;
-            if (command.is_email_verified && !(inviter && is_blocked(*inviter)))
-                found.push_back(invitation);
-        } else if (withholds_role(given, invitation, role)) {
-            found.push_back(invitation);
+            continue;
         }
+        // Older versions left invitations open when their inviter ended.
+        const KeyState* inviter = inviter_of(given.state, invitation).key;
+        if (!is_open || !command.is_email_verified || (inviter && is_blocked(*inviter))) {
+            if (!withholds_role(given.state, invitation, role)) continue;
+            invitation.revoked_at = given.now;
+        }
+        found.push_back(invitation);
     }
     return found;
 }
 
-}  // namespace
-
-bool has_lapsed(const KeyState& key, Timestamp now) {
-    return key.settings.expires_at && *key.settings.expires_at <= key.revoked_at.value_or(now);
+// The ended invitation that keeps somebody who came in by a weaker rule from this one, or else that
+// person. Their stored address counts too, since they may be able to change the one they send.
+KeyState promoted_person(const Circumstances& given, const SignInPerson& command,
+                         const KeyState& person, const RoleRule* role) {
+    for (const std::string& address : {command.email, tidied(person.settings.owner)}) {
+        for (const KeyState& invitation : invitations_to(given.state, address)) {
+            const KeyState& stored = *given.state.key(invitation.id);
+            if (has_ended(stored, given.now) && withholds_role(given.state, invitation, role))
+                return stored;
+        }
+    }
+    return person;
 }
+
+}  // namespace
 
 bool gives_more(const RoleRule* role, const KeyState& invited) {
     const std::optional<Resource>& bound = invited.settings.resource;
@@ -179,38 +197,14 @@ Result<void> require_right_to_readmit(const Circumstances& given, const KeyState
     return require_independent_caller(given, blocked);
 }
 
-std::vector<RoleRule> outranked_rules(const Circumstances& given, const KeyState& key) {
-    if (!is_unclaimed_invitation(key) || has_ended(key, given.now)) return {};
-    const std::optional<SsoSettings>& sso = given.state.identity().document.sso;
-    if (!sso) return {};
-    const Author inviter = inviter_of(given.state, key);
-    std::vector<RoleRule> rules;
-    for (const std::size_t i : reachable_rules(*sso)) {
-        const RoleRule& rule = sso->roles[i];
-        if (gives_more(&rule, key) && !first_lacking(inviter.scopes, rule.scopes))
-            rules.push_back(rule);
-    }
-    return rules;
-}
-
-Result<void> require_right_to_revoke(const Circumstances& given, const KeyState& key) {
-    if (!is_unclaimed_invitation(key)) return {};
-    if (key.is_suspended_deliberately()) TRY(require_right_to_readmit(given, key));
-    // A leaver's access must end, whoever asks.
-    if (holds_alternative<Offboard>(given.submission.command)) return {};
-    for (const RoleRule& rule : outranked_rules(given, key))
-        if (const std::string* scope = first_lacking(given.authority->scopes, rule.scopes))
-            return Rejection{Refusal::would_widen, "", {to_text(key.id), *scope}};
-    return {};
-}
-
 Result<void> require_right_to_erase(const Circumstances& given, const KeyState& person) {
     if (!given.authority) return {};
     if (!is_block_record(person)) return require_independent_caller(given, person);
     const KeyState blocked = blocked_by_record(given.state, person);
-    if (has_lapsed(blocked, given.now)) {
-        const Author inviter = inviter_of(given.state, blocked);
-        if (const std::string* scope = first_lacking(given.authority->scopes, inviter.scopes))
+    const std::optional<SsoSettings>& sso = given.state.identity().document.sso;
+    for (const RoleRule& rule : sso ? sso->roles : std::vector<RoleRule>()) {
+        const std::string* scope = first_lacking(given.authority->scopes, rule.scopes);
+        if (scope && gives_more(&rule, blocked))
             return Rejection{Refusal::blocked_by_stronger, "", {*scope}};
     }
     return require_right_to_readmit(given, blocked);
@@ -229,10 +223,13 @@ std::optional<KeyState> known_person(const Circumstances& given, const SsoSettin
     };
     for (const bool invited : {false, true})
         given.state.each_person(person_metadata(sso, command.subject, invited), sort_in);
-    if (living) return living;
+    if (living && (is_invited(*living) || !gives_more(role, *living))) return living;
     const std::string metadata = person_metadata(sso, command.subject, false);
     for (const KeyState& person : erased_people(given.state, metadata))
         if (is_blocked(person) || gives_more(role, person)) barred.push_back(person);
+    if (living)
+        return barred.empty() ? promoted_person(given, command, *living, role)
+                              : *given.state.key(barred.front().id);
     for (const KeyState& invitation : invitations_for(given, command, role, barred)) {
         const auto is_readmitted = [&](const KeyState& person) {
             return readmits(given.state, invitation, person);
@@ -256,14 +253,11 @@ bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& ss
                                 [&](const KeyState& key) { invitations.push_back(key); });
         const RoleRule* role = command.role ? &sso.roles.at(*command.role) : nullptr;
         return std::ranges::any_of(invitations, [&](const KeyState& one) {
-            return !one.revoked_at || withholds_role(given, one, role);
+            return !one.revoked_at || one.suspended_at || withholds_role(given.state, one, role);
         });
     }
     SignInPerson possible = command;
-    const auto differs = [&] {
-        const std::optional<KeyState> other = known_person(given, sso, possible);
-        return (other ? other->id : KeyId{}) != (known ? known->id : KeyId{});
-    };
+    const auto differs = [&] { return known_person(given, sso, possible) != known; };
     possible.is_email_verified |= command.is_email_unknown;
     if (differs()) return true;
     for (std::size_t i = 0; known && command.has_overage && i < sso.roles.size(); ++i) {
@@ -283,7 +277,7 @@ void end_invitations(const Circumstances& given, std::vector<Draft>& events) {
     }
     if (ended.empty()) return;
     std::map<KeyId, KeyState> open;
-    // A suspended invitation keeps somebody out, so it stays.
+    // A suspended one stays, so that whoever suspended it can still add to the block.
     given.state.each_person(std::string(invitation_metadata), [&](const KeyState& key) {
         if (!has_ended(key, given.now) && !key.suspended_at && !ended.contains(key.id))
             open.emplace(key.id, key);

@@ -1,6 +1,12 @@
 #pragma once
 // Who may lift a block, and when an invitation counts. An invitation carries the authority of its
 // inviter, and a block that of whoever imposed it.
+//
+// Ending an invitation never gives its person more. One that can't be taken any longer still holds
+// back each stronger role, and a suspended one remains a block. Only a new invitation gets past it.
+// Either counts against a role only if its inviter had that role's scopes. For example, root
+// invites a member of the administrators' group with `keys:read`, and support revokes that. The
+// person is refused, also after support invites them, until root does.
 
 #include "ledger/policy/circumstances.hpp"
 
@@ -10,8 +16,6 @@ inline bool is_unclaimed_invitation(const KeyState& key) {
     return key.origin == Origin::person && key.settings.metadata == invitation_metadata;
 }
 
-// Whether the key has expired, and wasn't revoked before that.
-bool has_lapsed(const KeyState& key, Timestamp now);
 // Whether the role, which may be null, allows anything that the invitation didn't.
 bool gives_more(const RoleRule* role, const KeyState& invited);
 
@@ -25,16 +29,7 @@ Result<void> require_independent_caller(const Circumstances& given, const KeySta
 Result<void> require_right_to_readmit(const Circumstances& given, const KeyState& blocked,
                                       const std::string& field = {});
 
-// The rules that give more than this invitation, and would decide without it. The ledger doesn't
-// know which of them the person matches. Empty for any other key, and once the invitation has
-// ended.
-std::vector<RoleRule> outranked_rules(const Circumstances& given, const KeyState& key);
-
-// Revoking an invitation needs the scopes of the rules that it outranks. If it is suspended, that
-// also lifts a block, which needs the same authority as resuming it.
-Result<void> require_right_to_revoke(const Circumstances& given, const KeyState& key);
-
-// Erasing a block record lifts its block too.
+// Erasing a block record lifts its block, and lets every sign-on rule decide again.
 Result<void> require_right_to_erase(const Circumstances& given, const KeyState& person);
 
 // The person or invitation that decides a sign-in, which fails unless that is active. Nothing for

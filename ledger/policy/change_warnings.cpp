@@ -1,7 +1,5 @@
 #include "ledger/policy/change_warnings.hpp"
 
-#include "ledger/policy/admission.hpp"
-#include "ledger/policy/rule_removal.hpp"
 #include "ledger/rules/billing_period.hpp"
 #include "ledger/rules/meter_quota.hpp"
 #include "ledger/rules/quota.hpp"
@@ -201,13 +199,6 @@ ChangeWarnings warnings_of_events(const Circumstances& given, std::span<const Dr
         } else if (const auto* changed = get_if<KeyChanged>(&event.body)) {
             if (const KeyState* key = given.state.key(changed->key))
                 warn_of_key(warnings, *workspace, *key, changed->after, changed->changed);
-        } else if (const auto* revoked = get_if<KeyRevoked>(&event.body)) {
-            if (event.workspace != system_slug) continue;
-            const KeyState* key = given.state.key(revoked->key);
-            const auto rules = key ? outranked_rules(given, *key) : std::vector<RoleRule>();
-            if (!rules.empty())
-                warnings.push_back({WarningKind::rule_takes_over,
-                                    {to_text(revoked->key), rule_text(rules.front())}});
         } else if (const auto* set = get_if<PlanSet>(&event.body)) {
             if (set->action == PlanAction::deleted) continue;
             const PlanTerms before = set->action == PlanAction::created ? PlanTerms{} : set->before;

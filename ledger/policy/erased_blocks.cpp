@@ -52,25 +52,32 @@ std::vector<KeyState> erased_matches(const LedgerView& state, std::string_view p
     return found;
 }
 
-bool is_active_person(const KeyState& person, Timestamp now) {
-    return !is_unclaimed_invitation(person) && status_of(person, now) == KeyStatus::active;
+bool has_stronger_rule(const KeyState& person, const IdentityDocument& identity) {
+    return identity.sso && std::ranges::any_of(identity.sso->roles, [&](const RoleRule& role) {
+               return gives_more(&role, person);
+           });
 }
 
-bool may_keep_out(const KeyState& person, const IdentityDocument& identity, Timestamp now) {
+// An erasure ends an invitation, taken or not, and that must not give way to a stronger role.
+bool may_keep_out(const KeyState& person, const IdentityDocument& identity) {
     if (is_block_record(person)) return false;
-    if (person.revoked_at ? !is_unclaimed_invitation(person) : person.is_suspended_deliberately())
-        return true;
-    return has_lapsed(person, now) && identity.sso &&
-           std::ranges::any_of(identity.sso->roles,
-                               [&](const RoleRule& role) { return gives_more(&role, person); });
+    if (person.is_suspended_deliberately()) return true;
+    if (person.revoked_at && !is_unclaimed_invitation(person)) return true;
+    return is_invited(person) && has_stronger_rule(person, identity);
+}
+
+// Whether the person's earlier records have nothing left to hold back.
+bool is_readmitted(const KeyState& person, const IdentityDocument& identity, Timestamp now) {
+    return !is_unclaimed_invitation(person) && status_of(person, now) == KeyStatus::active &&
+           (is_invited(person) || !has_stronger_rule(person, identity));
 }
 
 bool has_come_back_as(const KeyState& blocked, const KeyState& active) {
+    if (blocked.id == active.id) return false;
     if (!is_unclaimed_invitation(blocked))
         return uninvited_metadata(blocked) == uninvited_metadata(active);
     // People can change their address, which must not be enough to end a suspension.
-    return (blocked.revoked_at || !blocked.suspended_at) &&
-           blocked.settings.owner == active.settings.owner;
+    return !blocked.suspended_at && blocked.settings.owner == active.settings.owner;
 }
 
 void add_block_record(const Circumstances& given, const KeyState& person,
@@ -127,9 +134,9 @@ std::set<KeyId> blocks_to_keep(std::span<const KeyState> people, const IdentityD
     std::set<KeyId> kept;
     for (const KeyState& person : people) {
         const auto replaces = [&](const KeyState& other) {
-            return is_active_person(other, now) && has_come_back_as(person, other);
+            return is_readmitted(other, identity, now) && has_come_back_as(person, other);
         };
-        if (may_keep_out(person, identity, now) && std::ranges::none_of(people, replaces))
+        if (may_keep_out(person, identity) && std::ranges::none_of(people, replaces))
             kept.insert(person.id);
     }
     return kept;
@@ -146,7 +153,7 @@ void keep_erased_blocks(const Circumstances& given, const EraseValues& command,
             people.push_back(key);
     }
     for (const KeyState& person : people) {
-        if (!is_active_person(person, given.now)) continue;
+        if (!is_readmitted(person, state.identity().document, given.now)) continue;
         for (const KeyState& earlier : erased_people(state, uninvited_metadata(person))) {
             const KeyState& record = *state.key(block_partner(earlier.id));
             auto& erased = get<ValuesErased>(events.front().body);

@@ -13,7 +13,7 @@ namespace {
 
 // An invitation has no effect on those who match a rule with scopes that its inviter lacked.
 bool may_outrank_invitation(const RoleRule& rule, const KeyState& key) {
-    if (!is_unclaimed_invitation(key) || key.revoked_at || key.suspended_at) return false;
+    if (!is_unclaimed_invitation(key) || key.suspended_at) return false;
     const bool inviter_had_scopes =
         key.seq == key.created_seq && !is_widened(key.scopes, rule.scopes);
     const bool reaches_further =
@@ -21,12 +21,18 @@ bool may_outrank_invitation(const RoleRule& rule, const KeyState& key) {
     return !inviter_had_scopes && (reaches_further || is_widened(rule.scopes, key.scopes));
 }
 
+// Revoking somebody who has taken their invitation blocks them under every rule.
+bool is_ended_invitation(const KeyState& key, Timestamp now) {
+    if (is_unclaimed_invitation(key)) return has_ended(key, now);
+    return key.settings.expires_at && *key.settings.expires_at <= key.revoked_at.value_or(now);
+}
+
 bool may_hold_somebody_back(const RoleRule& rule, const std::vector<RoleRule>& later,
                             std::span<const KeyState> people, Timestamp now) {
     const auto is_stronger = [&](const RoleRule& next) { return role_grants_more(next, rule); };
     const auto is_held_back = [&](const KeyState& person) {
-        if (!has_lapsed(person, now)) return may_outrank_invitation(rule, person);
-        // An expired invitation blocks its person only while their rule would give more.
+        if (!is_ended_invitation(person, now)) return may_outrank_invitation(rule, person);
+        // An ended invitation blocks its person only while their rule would give more.
         const auto admits = [&](const RoleRule& next) { return !gives_more(&next, person); };
         return gives_more(&rule, person) && std::ranges::any_of(later, admits);
     };

@@ -164,16 +164,15 @@ bool reaches_whole_bill(const OwnerBounds& bounds, const WorkspaceDocument& work
            std::ranges::all_of(workspace.environments, is_covered);
 }
 
-Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace,
-               const KeyState& key) {
+Sight sight_of(const Authority& authority, const KeyState& key) {
     const std::optional<OwnerBounds>& bounds = authority.bound_owner;
     if (!authority.reaches(key.workspace)) return bounds ? Sight::hidden : Sight::forbidden;
     if (!bounds) return Sight::visible;
     if (bounds->is_owner_erased || key.is_account()) return Sight::hidden;
     if (tidied(key.settings.owner) != bounds->owner) return Sight::hidden;
-    return out_of_bounds(*bounds, workspace, key.environment, key.settings.resource, key.scopes)
-               ? Sight::forbidden
-               : Sight::visible;
+    const bool is_within = is_listed_or_unbounded(bounds->environments, key.environment) &&
+                           is_listed_or_unbounded(bounds->resources, key.settings.resource);
+    return is_within ? Sight::visible : Sight::forbidden;
 }
 
 bool is_within_workspace(const Event& event, std::string_view workspace) {

@@ -29,7 +29,7 @@ struct OwnerBounds {
     std::string owner;  // as tidied() spells it
     bool may_create = true, may_rotate = true, may_revoke = true, may_set_origins = false;
     bool may_set_caps = false;        // on their overage
-    std::vector<std::string> scopes;  // of each key
+    std::vector<std::string> scopes;  // of each key that it creates or changes
     std::vector<std::string> environments;
     std::vector<std::optional<Resource>> resources;  // what keys are bound to
     std::optional<std::uint64_t> keys_max;           // neither revoked nor expired
@@ -166,10 +166,10 @@ bool reaches_whole_bill(const OwnerBounds& bounds, const WorkspaceDocument& work
 // What a caller may know of a key. Reads and changes both ask this.
 enum class Sight : std::uint8_t {
     hidden,     // a customer never learns that another owner's key exists
-    forbidden,  // of another workspace, or outside the bounds of a portal session
+    forbidden,  // of another workspace, or outside a portal session's environments or resources
     visible
 };
-Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace, const KeyState& key);
+Sight sight_of(const Authority& authority, const KeyState& key);
 
 // Whether a caller that is bound to the workspace may read the whole event. Some events are filed
 // under `system` although they name keys of any workspace.

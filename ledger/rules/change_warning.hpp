@@ -18,7 +18,6 @@ enum class WarningKind : std::uint8_t {
     older_token_ended,    // when the edge group's token would have ended
     outlives_maximum,     // the maximum, and the latest expiry that it allows
     overage_unreachable,  // the quota with overage, and the one that denies first
-    rule_takes_over,      // the invitation, and a rule that it has outranked
 };
 
 struct ChangeWarning {

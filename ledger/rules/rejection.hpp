@@ -68,7 +68,6 @@ enum class Refusal : std::uint8_t {
     groups_overage,
     person_blocked,
     blocked_by_stronger,
-    would_widen,  // revoking an invitation would let a stronger sign-on rule decide
     caller_descends,
     ends_caller,
     not_an_administrator,

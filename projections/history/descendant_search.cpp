@@ -272,8 +272,6 @@ std::optional<Descendant> DescendantSearch::admin_descendant(const KeyId& id,
     const KeyState& key = *records.key(id);
     const bool is_just_revoked = key.revoked_at && key.seq > question_.revoked_after;
     if (has_ended(key, end_.time) && !is_just_revoked) return {};
-    // It keeps somebody out, and revoking it would let them in.
-    if (is_unclaimed_invitation(key) && key.suspended_at) return {};
     std::optional<Descendant> newest;
     for (const auto& [handover, exposure] : held)
         if (handover.holds_at(end_))

@@ -45,7 +45,7 @@ struct Descendant {
     bool is_revoked = false;
     bool is_uncertain = false;  // it came through a sign-on rule, which may also admit colleagues
     Digest token{};             // of an edge group
-    // Of somebody else's invitation: if it were revoked, the sign-on rules might give more.
+    // Of somebody else's invitation, which may hold back fewer roles since it was widened.
     bool ends_by_suspension = false;
     bool is_block = false;  // such an invitation that is suspended already
     RoleRule rule{};

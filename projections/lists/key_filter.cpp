@@ -78,7 +78,7 @@ bool KeyFilter::matches(const KeyState& key, const KeyUse& use, const WorkspaceD
         return false;
     if (ids && !ids->contains(key.id)) return false;
     if (forged && !forged->contains(key.id)) return false;
-    if (customer && sight_of(*customer, workspace, key) != Sight::visible) return false;
+    if (customer && sight_of(*customer, key) != Sight::visible) return false;
     if (account && settings.account != account) return false;
     if (is_unwanted(has_account, settings.account.has_value())) return false;
     if (is_unwanted(never_expires, !settings.expires_at)) return false;

@@ -191,7 +191,6 @@ TEST_CASE("each refusal has the status that is published, and a name of its own"
                                                          {Refusal::groups_overage, 403},
                                                          {Refusal::person_blocked, 403},
                                                          {Refusal::blocked_by_stronger, 403},
-                                                         {Refusal::would_widen, 403},
                                                          {Refusal::caller_descends, 403},
                                                          {Refusal::ends_caller, 409},
                                                          {Refusal::not_an_administrator, 409},

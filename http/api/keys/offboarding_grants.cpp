@@ -64,8 +64,11 @@ std::vector<Descendant> rules_to_end(const Tables& tables, const DescendantSearc
     ended.try_emplace(before.key, KeyEnding::revoke);
     std::vector<KeyState> people;
     each_system_key(tables, [&](const KeyState& key) {
-        if (key.origin == Origin::person && (has_ended(key, now) || !ended.contains(key.id)))
-            people.push_back(key);
+        if (key.origin != Origin::person) return;
+        KeyState& person = people.emplace_back(key);
+        const auto ending = ended.find(key.id);
+        if (ending == ended.end() || has_ended(key, now)) return;
+        (ending->second == KeyEnding::suspend ? person.suspended_at : person.revoked_at) = now;
     });
     const auto left = rules_without(identity->document.sso->roles, unwanted, people, now);
     for (Descendant& one : found)

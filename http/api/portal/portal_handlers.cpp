@@ -138,6 +138,7 @@ void write_scopes(JsonWriter& writer, const WorkspaceDocument& workspace, const 
     const bool grants_all = workspace.empty_scopes == EmptyScopes::all;
     writer.field("fullAccess", grants_all && bounds.scopes.empty() && !is_capped);
     if (grants_all) writer.field("emptyScopes", "all");
+    if (!bounds.scopes.empty()) write_texts(writer.key("scopesMax"), bounds.scopes);
 }
 
 void write_resources(JsonWriter& writer, const WorkspaceDocument& workspace,

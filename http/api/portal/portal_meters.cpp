@@ -146,9 +146,7 @@ void PortalMeters::add(const KeyState& record) {
             of_accounts_.emplace(record.id, Users{});
         return;
     }
-    if (sight_of(session_, workspace_.document, record) != Sight::visible ||
-        has_ended(record, door_.now()))
-        return;
+    if (sight_of(session_, record) != Sight::visible || has_ended(record, door_.now())) return;
     const KeyTerms terms(record, workspace_.document);
     const auto join = [&](Users& users) {
         if (terms.is_free) return;
