@@ -70,6 +70,18 @@ bool is_public_token(const Tables& tables, const Digest& digest) {
            !group_of_token(*tables.edges(), nullptr, digest);
 }
 
+// Whoever can't use a key from their address must not be able to destroy it. No other denial
+// counts: a holder must be able to revoke a suspended or exhausted key.
+bool denies_address(const Tables& tables, const Digest& digest,
+                    const std::optional<Address>& address) {
+    const ReadGuard reading = tables.read();
+    const KeyEntry* entry = tables.find_digest(digest);
+    if (!entry || group_of_token(*tables.edges(), nullptr, digest)) return false;
+    const KeyState key = entry->state();
+    const std::vector<AddressRange>& ranges = key.settings.allowed_ranges;
+    return !key.revoked_at && !ranges.empty() && !(address && contains(ranges, *address));
+}
+
 // They are reported back as false positives, like text that only looks like a token.
 void spare_public_tokens(const Tables& tables, std::vector<GithubMatch>& matches) {
     for (GithubMatch& match : matches) {
@@ -184,6 +196,16 @@ asio::awaitable<void> LeakHandlers::revoke_own(Exchange& exchange) {
     if (std::ranges::any_of(revocation.digests, is_public)) {
         answer_oauth_error(exchange, "unsupported_token_type",
                            "This key is meant for web pages. Only an administrator can revoke it.");
+        co_return;
+    }
+    const std::optional<Address> address = door_.authenticator().address_of(exchange.request);
+    const auto is_denied = [&](const Digest& one) {
+        return denies_address(door_.tables(), one, address);
+    };
+    if (std::ranges::any_of(revocation.digests, is_denied)) {
+        answer_oauth_error(exchange, "unsupported_token_type",
+                           "This key doesn't allow your address. Revoke it from one that it "
+                           "allows, or ask an administrator.");
         co_return;
     }
     revocation.reasons.assign(revocation.digests.size(), "revoked by its holder (RFC 7009)");
