@@ -295,6 +295,7 @@ add_library(http STATIC
     body_memory.cpp
     door/admin_change.cpp
     door/admin_door.cpp
+    door/asked_filters.cpp
     door/paging.cpp
     door/past_reader.cpp
     door/recorded_read.cpp

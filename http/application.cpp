@@ -2,6 +2,7 @@
 
 #include "http/api/edges/edge_access.hpp"
 #include "http/console/compression.hpp"
+#include "http/door/asked_filters.hpp"
 #include "http/forward/leader.hpp"
 #include "http/request_recorder.hpp"
 #include "http/requests/field_reader.hpp"
@@ -63,6 +64,29 @@ void answer_unreadable(const Route& row, Exchange& exchange) {
     exchange.response = Response{};
     if (row.changes()) return answer_problem(exchange, ApiError::internal);
     answer_unavailable(exchange, ApiError::unavailable);
+}
+
+// Returns false if the request was refused before its handler ran.
+asio::awaitable<bool> admit_and_handle(const Route& row, const HandlerCall& call) {
+    Exchange& exchange = call.exchange;
+    OrProblem<void> admitted = row.admits(call);
+    try {
+        if (admitted && row.has_filters(call)) {
+            std::string_view workspace;
+            if (row.names_workspace()) workspace = exchange.captures.front();
+            admitted =
+                co_await check_asked_filters(call.all.door, exchange, *call.caller, workspace);
+        }
+        if (!admitted) {
+            answer_request_problem(exchange, admitted.error());
+            co_return false;
+        }
+        Service::Later later = row.handler(call);
+        if (later) co_await std::move(*later);
+    } catch (const UnreadableLedger&) {
+        answer_unreadable(row, exchange);
+    }
+    co_return true;
 }
 
 }  // namespace
@@ -342,15 +366,8 @@ asio::awaitable<void> Application::run(const Route& row, Exchange& exchange) {
     if (!room && !row.dispatch.if_outcome_unknown)
         co_return answer_transport_fault(exchange, TransportFault::no_room_for_body);
     const HandlerCall call{handlers_, exchange, caller ? &*caller : nullptr};
-    const OrProblem<void> admitted = row.admits(call);
-    if (!admitted) co_return answer_request_problem(exchange, admitted.error());
-    Later later = row.handler(call);
-    try {
-        if (later) co_await std::move(*later);
-    } catch (const UnreadableLedger&) {
-        answer_unreadable(row, exchange);
-    }
-    if (rule.is_logged) record_export(handlers_.door, row, exchange, *caller);
+    const bool is_admitted = co_await admit_and_handle(row, call);
+    if (is_admitted && rule.is_logged) record_export(handlers_.door, row, exchange, *caller);
 }
 
 asio::awaitable<void> Application::answer_here(OpenRequest& open) {
@@ -385,14 +402,7 @@ asio::awaitable<void> Application::read_as(const Caller& caller, const Request& 
     if (!routed.row) co_return answer_problem(now, ApiError::not_found);
     now.captures = routed.captures;
     const HandlerCall call{handlers_, now, &caller};
-    const OrProblem<void> admitted = routed.row->admits(call);
-    if (!admitted) co_return answer_request_problem(now, admitted.error());
-    Later later = routed.row->handler(call);
-    try {
-        if (later) co_await std::move(*later);
-    } catch (const UnreadableLedger&) {
-        answer_unreadable(*routed.row, now);
-    }
+    co_await admit_and_handle(*routed.row, call);
     append_common_headers(now);
 }
 

@@ -170,7 +170,7 @@ constexpr Route rows[] = {
     {Method::post, "/v1/keys/{key}:suspend", write_keys, run<suspend_key>, json},
     {Method::post, "/v1/keys/{key}:resume", write_keys, run<resume_key>, json},
     {Method::post, "/v1/keys/{key}:offboard", write_keys.and_scope("events:read").unbound(),
-     run<offboard>, json},
+     run<offboard>, json.with_query()},
 
     {Method::post, "/v1/workspaces/{workspace}/plans", write_workspaces, run<create_plan>, json},
     {Method::get, "/v1/workspaces/{workspace}/plans", read_plans, run<list_plans>},
@@ -181,7 +181,7 @@ constexpr Route rows[] = {
      json},
     {Method::get, "/v1/workspaces/{workspace}/plans/{}/events", read_events, run<list_plan_events>},
     {Method::post, "/v1/workspaces/{workspace}/customers:adopt", write_keys, run<adopt_customers>,
-     long_json},
+     long_json.with_query()},
 
     {Method::get, "/v1/workspaces/{workspace}/customers", export_keys,
      run<list_of<Listed::customers>>},
@@ -238,7 +238,7 @@ constexpr Route rows[] = {
      run<explain_key>},
     {Method::get, "/v1/events", read_events, run<&AuditHandlers::events>},
     {Method::post, "/v1/backups", admin_with(backup_scope).unbound(), run<&BackupHandler::make>,
-     long_body, on_this_node},
+     long_body.with_query(), on_this_node},
     {Method::post, "/v1/backups:confirm", admin_with(backup_scope).unbound(),
      run<&BackupHandler::confirm>, json.without_query(), on_this_node},
 
@@ -280,7 +280,7 @@ constexpr Route rows[] = {
     {Method::get, "/v1/ledger/retention:preview", read_cluster, run<preview_retention>},
     {Method::post, "/v1/ledger/archive:confirm", write_cluster, run<record_archive>,
      json.without_query()},
-    {Method::post, "/v1/erasures", write_cluster, run<erase_owner>, json},
+    {Method::post, "/v1/erasures", write_cluster, run<erase_owner>, json.with_query()},
     {Method::get, "/v1/erasures", write_cluster, run<list_erasures>, no_body, leaders_view},
     {Method::get, "/v1/erasures/{}", write_cluster, run<show_erasure>, no_query, leaders_view},
 
@@ -388,7 +388,7 @@ static_assert(std::ranges::all_of(rows, checks_its_path),
 constexpr bool skips_nothing(const Route& row) {
     return row.dispatch.to != To::this_node_at_once ||
            (row.access.who == Who::anyone && !row.handler.may_wait && !row.input.guard &&
-            !row.input.refuses_query && row.input.type == BodyType::any);
+            row.input.query != RouteInput::Query::none && row.input.type == BodyType::any);
 }
 static_assert(std::ranges::all_of(rows, skips_nothing), "at_once can neither check nor wait.");
 
@@ -396,7 +396,12 @@ static_assert(std::ranges::all_of(rows, skips_nothing), "at_once can neither che
 
 OrProblem<void> Route::admits(const HandlerCall& call) const {
     Exchange& exchange = call.exchange;
-    if (input.refuses_query) TRY(require_no_query(exchange.request));
+    if (input.query == RouteInput::Query::none) TRY(require_no_query(exchange.request));
+    if (input.query == RouteInput::Query::usual && method != Method::get && call.caller) {
+        // Ignoring `?dryRun=true` or `?quota=10` would do more than the caller has asked for.
+        const QueryReader query(exchange.request.query, {"wait"});
+        if (query.has_faults()) return query.faults();
+    }
     if (names_workspace()) TRY(call.all.door.workspace_in_path(exchange, *call.caller));
     if (names_key()) TRY(call.all.door.key_in_path(exchange, *call.caller));
     if (names_customer()) exchange.customer_route = pattern;

@@ -29,13 +29,16 @@ enum class BodyRead : std::uint8_t {
 struct RouteInput {
     BodyRead body = BodyRead::nothing;
     BodyType type = BodyType::any;
-    bool refuses_query = false;
+    // By default a read parses its own query, and an administrator's change takes only `wait`.
+    enum class Query : std::uint8_t { usual, none, own };
+    Query query = Query::usual;
     std::optional<RouteGuard> guard{};  // for a refusal that comes before that of the media type
 
-    constexpr RouteInput without_query() const { return {body, type, true, guard}; }
+    constexpr RouteInput without_query() const { return {body, type, Query::none, guard}; }
+    constexpr RouteInput with_query() const { return {body, type, Query::own, guard}; }
     template <auto function>
     constexpr RouteInput guarded_by() const {
-        return {body, type, refuses_query, RouteGuard::of<function>()};
+        return {body, type, query, RouteGuard::of<function>()};
     }
 };
 
@@ -86,6 +89,11 @@ struct Route {
 
     // Checks the query, the path, the guard and the media type, in this order.
     OrProblem<void> admits(const HandlerCall& call) const;
+    // Whether check_asked_filters applies. A customer must not learn which names exist.
+    bool has_filters(const HandlerCall& call) const {
+        return method == Method::get && call.caller && !call.caller->portal &&
+               !call.exchange.request.query.empty();
+    }
 };
 
 std::span<const Route> all_routes();

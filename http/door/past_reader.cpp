@@ -45,14 +45,17 @@ std::optional<PastKey> PastReader::key_as_of(const KeyId& key, std::uint64_t seq
 std::optional<AsOf> PastReader::as_of(const std::optional<AskedMoment>& moment) const {
     const std::uint64_t applied = tables_.applied();
     if (!moment) return AsOf{applied, now()};
-    if (const auto* time = std::get_if<Timestamp>(&*moment)) {
-        const std::optional<std::uint64_t> seq = history_.seq_at(*time, applied);
-        return seq ? std::optional(AsOf{*seq, *time}) : std::nullopt;
+    std::optional<Timestamp> asked_time;
+    if (const auto* given = std::get_if<Timestamp>(&*moment)) asked_time = *given;
+    if (const auto* number = std::get_if<std::uint64_t>(&*moment); number && *number > applied)
+        asked_time = past_unix_time(*number, now());
+    if (asked_time) {
+        const std::optional<std::uint64_t> seq = history_.seq_at(*asked_time, applied);
+        return seq ? std::optional(AsOf{*seq, *asked_time}) : std::nullopt;
     }
     const auto* const judged = std::get_if<JudgedEvent>(&*moment);
-    const std::uint64_t seq =
-        std::min(judged ? judged->seq : std::get<std::uint64_t>(*moment), applied);
-    const std::optional<PastEvent> last = history_.event(seq);
+    const std::uint64_t seq = judged ? judged->seq : std::get<std::uint64_t>(*moment);
+    const std::optional<PastEvent> last = seq <= applied ? history_.event(seq) : std::nullopt;
     if (!last) return {};
     const Timestamp time = last->event.envelope.time;
     return AsOf{seq, judged ? std::max(judged->at, time) : time};

@@ -44,7 +44,8 @@ public:
     std::vector<KeyId> keys_of(const Receipt& receipt) const;
     // The key that a command created: `asked`, unless the request is a repeat.
     KeyId created_key(const KeyId& asked, const Receipt& receipt) const;
-    // Without a moment: now. Not beyond what is applied; nothing before the first event.
+    // Without a moment: now. A number beyond the newest event is a Unix time, which
+    // check_asked_filters has made sure of. Nothing before the first event.
     std::optional<AsOf> as_of(const std::optional<AskedMoment>& moment) const;
 
 private:

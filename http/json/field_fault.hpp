@@ -128,7 +128,9 @@ enum class FieldProblem : std::uint8_t {
     unknown_parameter,
     repeated_parameter,
     malformed_escape,
-    not_a_moment,  // neither a seq nor a time
+    not_a_moment,         // neither a seq nor a time
+    beyond_newest_event,  // {its seq}
+    minutes_or_months,
     malformed_header,
     not_a_revision,
     needs_https,  // the Origin of a sign-in

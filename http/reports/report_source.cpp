@@ -116,7 +116,10 @@ private:
         if (const auto* time = std::get_if<Timestamp>(&*moment)) return settle_time(*time);
         const std::uint64_t seq = std::get<std::uint64_t>(*moment);
         if (seq <= newest_) return settle_seq(seq);
-        return call_failure("--as-of: the newest event is " + std::to_string(newest_),
+        // `date_` may be cut to a second.
+        if (const auto time = past_unix_time(seq, date_ + Duration(999))) return settle_time(*time);
+        return call_failure("--as-of: the newest event that this server has is " +
+                                std::to_string(newest_) + ", and the number is no past Unix time",
                             FailureKind::not_found);
     }
 

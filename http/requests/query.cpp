@@ -167,6 +167,12 @@ std::optional<Timestamp> QueryReader::time(std::string_view name, Timestamp now,
     if (!value) return std::nullopt;
     const std::optional<Timestamp> time = parse_time(with_plus(*value), now, role);
     if (!time) add_fault(name, FieldProblem::not_a_time);
+    // Six minutes in place of six months would list almost every key as one to revoke.
+    if ((name == "unusedSince" || name == "rotatedBefore" || name == "expiresBefore") &&
+        may_mean_months(with_plus(*value))) {
+        add_fault(name, FieldProblem::minutes_or_months);
+        return std::nullopt;
+    }
     return time;
 }
 

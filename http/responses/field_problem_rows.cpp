@@ -384,6 +384,14 @@ constexpr auto field_problem_rows = std::to_array<FieldProblemRow>({
       "such as -24h.",
       "Debe ser el seq de un evento, una fecha y hora como 2027-01-31T12:00:00Z, una fecha o un "
       "tiempo relativo como -24h."}},
+    {FieldProblem::beyond_newest_event,
+     {"Must be at most {0}, the newest event, or a Unix time between the first event and now.",
+      "Debe ser como máximo {0}, el evento más reciente, o una hora Unix entre el primer evento y "
+      "ahora."}},
+    {FieldProblem::minutes_or_months,
+     {"The unit m means minutes. Write months as days, such as -180d, or minutes as seconds.",
+      "La unidad m significa minutos. Escriba los meses en días, como -180d, o los minutos en "
+      "segundos."}},
     {FieldProblem::malformed_header,
      {"Invalid header value.",
       "El valor del encabezado no es válido."}},

@@ -44,4 +44,19 @@ std::optional<Moment> parse_moment(std::string_view text, Timestamp now, TimeRol
     return std::nullopt;
 }
 
+std::optional<Timestamp> past_unix_time(std::uint64_t number, Timestamp now) {
+    constexpr std::uint64_t least = 1'000'000'000'000, per_unit = 1000;
+    std::uint64_t milliseconds = number < least / 100 ? number * per_unit : number;
+    while (milliseconds >= least * per_unit) milliseconds /= per_unit;
+    const Timestamp time(Duration(static_cast<std::int64_t>(milliseconds)));
+    return milliseconds >= least && time <= now ? std::optional(time) : std::nullopt;
+}
+
+bool may_mean_months(std::string_view text) {
+    constexpr std::chrono::minutes greatest(24);
+    if (text.starts_with('+') || text.starts_with('-')) text.remove_prefix(1);
+    const std::optional<Duration> length = parse_duration(text);
+    return text.ends_with('m') && length && *length > Duration{} && *length <= greatest;
+}
+
 }}  // namespace keyledger::ledger

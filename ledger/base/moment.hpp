@@ -29,4 +29,11 @@ using Moment = std::variant<std::uint64_t, Timestamp>;
 // Digits are a seq; else as parse_time.
 std::optional<Moment> parse_moment(std::string_view text, Timestamp now, TimeRole role);
 
+// What a number beyond the newest event means: a Unix time in seconds, or milli-, micro- or
+// nanoseconds. Nothing unless that lies between 2001, when seconds got ten digits, and `now`.
+std::optional<Timestamp> past_unix_time(std::uint64_t number, Timestamp now);
+
+// Whether a duration or distance such as "-6m", which is minutes, could be meant as months.
+bool may_mean_months(std::string_view text);
+
 }}  // namespace keyledger::ledger

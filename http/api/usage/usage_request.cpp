@@ -1,7 +1,6 @@
 #include "http/api/usage/usage_request.hpp"
 
 #include "ledger/base/unicode.hpp"
-#include "projections/tables/key_search.hpp"
 
 #include <algorithm>
 #include <array>
@@ -35,22 +34,10 @@ UsagePeriod read_usage_period(QueryReader& query, Timestamp now) {
     return period;
 }
 
-// Revoked keys outlast their environment, and so does their usage.
-bool has_had_environment(const Tables& tables, const WorkspaceEntry& workspace,
-                         const std::string& name) {
-    if (find_environment(workspace.state.load()->document, name)) return true;
-    return std::ranges::any_of(
-        places_with(tables, workspace, {TermField::environment, {name}}),
-        [&](std::size_t place) { return workspace.keys[place]->state().environment == name; });
-}
-
-// A mistyped filter would pass for a period without usage, and nobody would be billed.
+// The ID of a plain key would pass for a period without usage, and nobody would be billed.
 Result<void, Rejection> check_usage_selection(const Tables& tables,
                                               const UsageSelection& selection) {
     const ReadGuard reading = tables.read();
-    const auto& environment = selection.environment;
-    if (environment && !has_had_environment(tables, *selection.workspace, *environment))
-        return Rejection{Refusal::unknown_environment, "", {*environment}};
     if (!selection.account) return {};
     const KeyEntry* account = tables.find_key(*selection.account);
     if (account && &account->workspace == selection.workspace && account->record().is_account())

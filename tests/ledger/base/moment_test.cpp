@@ -41,6 +41,22 @@ TEST_CASE("what names no moment is none") {
     }
 }
 
+TEST_CASE("a number is a Unix time in any unit, but only of the past") {
+    const auto milliseconds = static_cast<std::uint64_t>(now.time_since_epoch().count());
+    for (const std::uint64_t number :
+         {milliseconds / 1000, milliseconds, milliseconds * 1000, milliseconds * 1'000'000})
+        CHECK(past_unix_time(number, now) == now);
+    for (const std::uint64_t number : {std::uint64_t{0}, std::uint64_t{20'261'222}, UINT64_MAX,
+                                       milliseconds / 1000 + 1, milliseconds / 10})
+        CHECK_FALSE(past_unix_time(number, now));
+}
+
+TEST_CASE("only a few minutes may be meant as months") {
+    for (const char* text : {"1m", "-6m", "+24m"}) CHECK(may_mean_months(text));
+    for (const char* text : {"", "0m", "30m", "6ms", "360s", "m"})
+        CHECK_FALSE(may_mean_months(text));
+}
+
 TEST_CASE("digits alone are a seq") {
     CHECK(parse_moment("2026", now, TimeRole::past) == Moment(std::uint64_t{2026}));
     CHECK(parse_moment("1h", now, TimeRole::past) == Moment(now - std::chrono::hours(1)));

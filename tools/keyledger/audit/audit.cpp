@@ -205,20 +205,32 @@ struct Bound {
 // Of a time: the first event that is not before it, or the last one that is not after it.
 enum class Side : std::uint8_t { first, last };
 
-// Nothing, and the exit code says why, if the flag makes no sense; `otherwise` if it is not there.
-std::optional<Bound> read_bound(const CommandLine& line, const char* name, const Events& events,
-                                std::uint64_t otherwise, Side side) {
+// `otherwise` if the flag isn't given.
+Result<Bound, ExitCode> read_bound(const CommandLine& line, const char* name, const Events& events,
+                                   std::uint64_t otherwise, Side side) {
     const std::optional<std::string> text = line.value(name);
     if (!text) return Bound{otherwise, {}};
-    const std::optional<Moment> moment = parse_moment(
-        *text, system_clock().now(), side == Side::last ? TimeRole::range_last : TimeRole::past);
+    const std::string flag = std::string("--") + name;
+    const Timestamp now = system_clock().now();
+    std::optional<Moment> moment =
+        parse_moment(*text, now, side == Side::last ? TimeRole::range_last : TimeRole::past);
     if (!moment) {
-        tell(ExitCode::usage, std::string("--") + name +
-                                  " must be a seq, a time such as 2026-11-21T20:53:04Z, or a "
-                                  "relative time such as -24h");
-        return {};
+        return tell(ExitCode::usage, flag +
+                                         " must be a seq, a time such as 2026-11-21T20:53:04Z, or "
+                                         "a relative time such as -24h");
     }
-    if (const auto* seq = std::get_if<std::uint64_t>(&*moment)) return Bound{*seq, {}};
+    if (const auto* seq = std::get_if<std::uint64_t>(&*moment)) {
+        // An export that continues the last one may begin after the newest event.
+        if (*seq < events.size + (side == Side::first ? 1 : 0)) return Bound{*seq, {}};
+        const std::optional<Timestamp> meant = past_unix_time(*seq, now);
+        if (!meant || count_until(events, *meant) == 0) {
+            return tell(ExitCode::not_found,
+                        flag + ": the " + (line.has("export") ? "export" : "ledger") +
+                            " ends with event " + std::to_string(events.size - 1) +
+                            ", and the number is no Unix time between its first event and now");
+        }
+        moment = *meant;
+    }
     const Timestamp time = std::get<Timestamp>(*moment);
     if (side == Side::first) return Bound{count_until(events, time - Duration(1)), time};
     const std::uint64_t count = count_until(events, time);
@@ -300,18 +312,16 @@ ExitCode export_events(const Events& events, ExportFormat format, std::uint64_t 
 
 // What was asked for of these events, to standard output or a file.
 ExitCode export_asked(const CommandLine& line, const Events& events, ExportFormat format) {
-    const std::optional<Bound> from = read_bound(line, "from", events, 0, Side::first);
-    if (!from) return ExitCode::usage;
-    const std::optional<Bound> until =
-        read_bound(line, "until", events, std::numeric_limits<std::uint64_t>::max(), Side::last);
-    if (!until) return ExitCode::usage;
+    const Bound from = TRY(read_bound(line, "from", events, 0, Side::first));
+    const Bound until = TRY(
+        read_bound(line, "until", events, std::numeric_limits<std::uint64_t>::max(), Side::last));
     if (!*events.status) return tell(ExitCode::integrity, events.status->error().what);
     Lines lines;
     if (const std::optional<std::string> to = line.value("to")) {
         if (const ExitCode opened = lines.open(*to); opened != ExitCode::success) return opened;
     }
-    if (until->seq) {
-        const ExitCode exported = export_events(events, format, *from->seq, *until->seq, lines);
+    if (until.seq) {
+        const ExitCode exported = export_events(events, format, *from.seq, *until.seq, lines);
         if (exported != ExitCode::success) return exported;
     }
     if (!*events.status) return tell(ExitCode::integrity, events.status->error().what);
@@ -348,18 +358,16 @@ ExitCode run_audit_replay(const CommandLine& line) {
     const Audited audited = open_audited(line);
     if (!audited.log) return audited.exit_code;
     const std::uint64_t newest = audited.log->next_seq() - 1;
-    const std::optional<Bound> until =
-        read_bound(line, "until", events_of(audited), newest, Side::last);
-    if (!until) return ExitCode::usage;
+    const Bound until = TRY(read_bound(line, "until", events_of(audited), newest, Side::last));
     Tables tables;
-    const std::uint64_t end = until->seq ? std::min(*until->seq, newest) + 1 : 0;
+    const std::uint64_t end = until.seq ? std::min(*until.seq, newest) + 1 : 0;
     ProgressLine progress;
     const RestoreResult result =
         replay(*audited.log, tables, end, progress_on(progress, "replayed"));
     progress.clear();
     if (const auto problem = problem_of(result)) return tell(ExitCode::integrity, *problem);
     if (!*audited.status) return tell(ExitCode::integrity, audited.status->error().what);
-    if (is_export && end > newest && (until->seq > newest || until->time > tables.ledger_time())) {
+    if (is_export && end > newest && until.time > tables.ledger_time()) {
         return tell(ExitCode::not_found, "--until: the export ends with event " +
                                              std::to_string(newest) + " at " +
                                              to_rfc3339(tables.ledger_time()));
@@ -371,7 +379,7 @@ ExitCode run_audit_replay(const CommandLine& line) {
     if (key && !tables.find_key(*key)) {
         return tell(ExitCode::not_found, "key " + to_text(*key) + " did not exist at that time");
     }
-    return print_keys(tables, key, until->time.value_or(tables.ledger_time()));
+    return print_keys(tables, key, until.time.value_or(tables.ledger_time()));
 }
 
 ExitCode run_audit_export(const CommandLine& line) {

@@ -214,7 +214,12 @@ Result<ReportCaller, Failure> replay_for_report(ExportApi& api, const CommandLin
     const VerifiedExport from = TRY(open_verified_export(line));
     const auto moment =
         parse_moment(line.value("as-of").value_or(""), system_clock().now(), TimeRole::past);
-    const auto* time = moment ? std::get_if<Timestamp>(&*moment) : nullptr;
+    std::optional<Timestamp> time;
+    if (const auto* seq = moment ? std::get_if<std::uint64_t>(&*moment) : nullptr)
+        time =
+            *seq < from.found.head.size ? std::nullopt : past_unix_time(*seq, system_clock().now());
+    else if (moment)
+        time = std::get<Timestamp>(*moment);
     if (time && *time > from.found.newest) {
         return Failure{"--as-of: the export ends at " + to_rfc3339(from.found.newest),
                        ExitCode::not_found};
@@ -267,7 +272,8 @@ void warn_of_unknown_scopes(ApiCalls& api, const ReportSource& source, ReportSin
     for (const std::string& scope : source.scopes) {
         const auto may_know = [&](const std::string& slug) {
             const Called<bool> knows = workspace_may_know_scope(api, slug, scope);
-            return !knows || *knows;
+            // The server refuses a scope that the workspace has never defined.
+            return knows ? *knows : knows.error().status != 400;
         };
         if (scope.ends_with('*') || std::ranges::any_of(slugs, may_know)) continue;
         sink.say_left_out("no active key" + (source.workspace ? " of " + *source.workspace : "") +

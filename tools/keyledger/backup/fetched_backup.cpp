@@ -107,8 +107,10 @@ private:
         }
         TRY(choose_named(newest()));
         if (!until) return {};
-        if (const auto* seq = std::get_if<std::uint64_t>(&*until)) return choose_by_seq(*seq);
-        return choose_by_time(std::get<Timestamp>(*until));
+        const auto* seq = std::get_if<std::uint64_t>(&*until);
+        if (!seq) return choose_by_time(std::get<Timestamp>(*until));
+        const auto time = past_unix_time(*seq, system_clock().now());
+        return time && *seq > newest().seq ? choose_by_time(*time) : choose_by_seq(*seq);
     }
 
     // A seq means the event of the newest history.

@@ -170,7 +170,7 @@ void Restoration::know_cluster(EventLog& log) {
 }
 
 MayFail Restoration::choose_end(const EventLog& log) {
-    const KeptEvents kept = events_until(log, *until_);
+    const KeptEvents kept = TRY(events_until(log, *until_));
     events_ = kept.in_place;
     if (events_ == 0) return Failure{"the ledger did not exist at that time", ExitCode::usage};
     TRY(check_long_enough(log, removals_, events_));

@@ -55,10 +55,17 @@ Result<void, LogFault> copy_events(const EventLog& from, std::uint64_t end, Even
 
 }  // namespace
 
-KeptEvents events_until(const EventLog& log, const Moment& until) {
+Result<KeptEvents, Failure> events_until(const EventLog& log, const Moment& until) {
     const auto* last = std::get_if<std::uint64_t>(&until);
     const auto* time = std::get_if<Timestamp>(&until);
     const std::uint64_t newest = log.next_seq() - 1;
+    if (const std::uint64_t end = newest + events_behind(log).size(); last && *last > end) {
+        const std::optional<Timestamp> meant = past_unix_time(*last, system_clock().now());
+        if (meant) return events_until(log, *meant);
+        return Failure{"--until: the backup ends with event " + std::to_string(end) +
+                           ", and the number is no past Unix time",
+                       ExitCode::usage};
+    }
     const auto seq = last ? std::min(*last, newest) : History(log, no_tail).seq_at(*time, newest);
     KeptEvents kept{.in_place = seq ? *seq + 1 : 0};
     for (const StoredEvent& stored : events_behind(log)) {

@@ -26,7 +26,8 @@ struct KeptEvents {
     std::uint64_t in_place = 0;
     std::size_t behind = 0, behind_all = 0;  // of those that only the Raft log holds
 };
-KeptEvents events_until(const EventLog& log, const Moment& until);
+// A number beyond the newest event must be a Unix time between the first event and now.
+Result<KeptEvents, Failure> events_until(const EventLog& log, const Moment& until);
 
 // Makes a ledger in `directory`, which is not there, with the first `end` events of `from` and all
 // that follows from them; it says itself which details were removed there (unsaid_removals). What

@@ -166,25 +166,6 @@ std::string explanation_text(const JsonValue& value, ExplanationLead lead, Shown
            table_text(table, 0) + (is_short ? "\nAdd `-o table` to see every rule.\n" : "");
 }
 
-// "Nobody" is true of a scope that was mistyped too. Says nothing where the caller may not look.
-void say_if_not_in_catalogue(Api& api) {
-    const std::string scope = *api.line().value("scope");
-    const std::string workspace = *api.line().value("workspace");
-    HttpCall call;
-    call.target = "/v1/workspaces/" + url_encoded(workspace);
-    const HttpAnswer answer = api.ask(call);
-    const JsonValue document = parse_answer(answer.body).value_or(JsonValue{});
-    const JsonValue* const catalogue = document.find("scopes");
-    const bool is_closed = answer.status == 200 && catalogue && !catalogue->items.empty();
-    if (!is_closed || scope.find('*') != scope.npos) return;
-    const auto is_it = [&scope](const JsonValue& item) {
-        return cell_text(item.find("name")) == scope;
-    };
-    if (std::any_of(catalogue->items.begin(), catalogue->items.end(), is_it)) return;
-    api.fail("the workspace " + workspace + " does not define the scope " + scope,
-             ExitCode::success);
-}
-
 }  // namespace
 
 ExitCode verify_token(Api& api) {
@@ -245,7 +226,6 @@ ExitCode list_access(Api& api) {
             return ExitCode::error;
         }
     }
-    if (listed == ExitCode::success && !api.prints_curl()) say_if_not_in_catalogue(api);
     return listed;
 }
 
