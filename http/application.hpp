@@ -72,7 +72,10 @@ public:
         handlers_.leaks.set_github_keys(file, logger);
     }
     // Before the server starts: whether its own URL begins with https.
-    void set_tls(bool has_tls) { handlers_.tokens.set_tls(has_tls); }
+    void set_tls(bool has_tls) {
+        handlers_.tokens.set_tls(has_tls);
+        handlers_.portals.set_tls(has_tls);
+    }
     // Before the server starts: false leaves out /v1/revoke.
     void set_self_revocation(bool allowed) { self_revocation_ = allowed; }
     SsoHandlers& sso() { return handlers_.sso; }

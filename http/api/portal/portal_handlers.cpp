@@ -53,11 +53,12 @@ std::string address_stated(const Request& request) {
 // The URL of this server as the sender of the request knows it, without a final slash. A proxy
 // strips its prefix, so only headers can tell. They needn't be trusted: only the sender gets the
 // link.
-std::string address_asked(const Request& request) {
+std::string address_asked(const Request& request, bool has_tls) {
     std::string address = address_stated(request);
     if (!address.empty()) return address;
     const std::string_view host = header(request, "Host").value_or("localhost");
-    const bool is_plain = is_loopback_host(host) && header(request, "X-Forwarded-Proto") != "https";
+    const bool is_plain =
+        !has_tls && is_loopback_host(host) && header(request, "X-Forwarded-Proto") != "https";
     address.append(is_plain ? "http://" : "https://").append(host);
     return address.append(link_prefix(header(request, "X-Forwarded-Prefix").value_or("")));
 }
@@ -246,7 +247,7 @@ Handled PortalHandlers::open_now(Exchange& exchange, const Caller& caller) const
     }
     TRY(allowed);
     if (!token) return ApiError::unavailable;
-    const std::string base = url_.empty() ? address_asked(exchange.request) : url_;
+    const std::string base = url_.empty() ? address_asked(exchange.request, has_tls_) : url_;
     std::string body;
     JsonWriter writer(body);
     writer.begin_object();

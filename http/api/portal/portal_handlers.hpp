@@ -22,6 +22,7 @@ public:
         if (url.ends_with('/')) url.pop_back();
         url_ = std::move(url);
     }
+    void set_tls(bool has_tls) { has_tls_ = has_tls; }
 
     const PortalSessions& sessions() const { return sessions_; }
 
@@ -35,6 +36,7 @@ private:
     AdminDoor& door_;
     const PortalSessions& sessions_;
     std::string url_;
+    bool has_tls_ = false;
 };
 
 }}  // namespace keyledger::http
