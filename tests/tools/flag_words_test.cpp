@@ -68,7 +68,7 @@ void check_empty_value(const CommandRow& row, const Flag& empty) {
         if (flag.takes_value) words.emplace_back("-7d");
     }
     const ParsedCommandLine parsed = parse(row, words);
-    CHECK(parsed.problem.empty());
+    CHECK((parsed.problem.empty() || parsed.problem.contains("--" + empty.name + ": is empty")));
     CHECK(values_in(parsed.line) == expected);
     for (const std::string& argument : parsed.line.arguments) CHECK(argument == "argument");
 }
@@ -118,12 +118,42 @@ TEST_CASE("an empty value turns no switch of any command on") {
     }
     for (const char* early : {"--yes=", "--yes=false"})
         CHECK(parse({early, "keys", "revoke", "k"}).problem == "--yes: takes no value");
-    CHECK(parse({"serve", "--plain-http="}).warnings.size() == 1);
+    CHECK(parse({"serve", "--plain-http="}).problem.starts_with("--plain-http: is empty"));
+}
+
+TEST_CASE("an empty value lifts no limit of a key, and the message names the word that does") {
+    const std::map<std::string, std::string> removing{
+        {"quota", "unlimited"},  {"rate-limit", "unlimited"},
+        {"expires-at", "never"}, {"not-before", "none"},
+        {"allowed-ips", "any"},  {"allowed-origin", "any"},
+        {"owner", "-"},          {"plan", "-"},
+        {"account", "-"},        {"resource", "-"}};
+    for (const auto& [name, word] : removing) {
+        const std::string flag = "--" + name;
+        INFO(flag);
+        for (const char* empty : {"", " ", ","}) {
+            CHECK(parse({"keys", "update", "k", flag, empty}).problem.ends_with(flag + " " + word));
+            CHECK(parse({"keys", "create", flag, empty}).exit_code == ExitCode::usage);
+        }
+        const ParsedCommandLine removed = parse({"keys", "update", "k", flag, word});
+        CHECK(removed.problem.empty());
+        CHECK(removed.line.value(name) == "");
+    }
+    CHECK(parse({"keys", "list", "--workspace=w", "--owner=-"}).line.value("owner") == "-");
+    CHECK(parse({"customers", "update", "c", "--workspace=w", "--quota="}).problem.empty());
+}
+
+TEST_CASE("minutes that look like months are refused where minutes make no sense") {
+    CHECK(parse({"keys", "list", "--workspace=w", "--unused-since", "-6m"})
+              .problem.contains("counts minutes"));
+    CHECK(parse({"keys", "update", "k", "--quota=1000/1m"}).problem.contains("counts minutes"));
+    CHECK(parse({"keys", "update", "k", "--quota=1000/60s", "--rate-limit=5/1m"}).problem.empty());
+    CHECK(parse({"keys", "list", "--workspace=w", "--used-since", "-6m"}).problem.empty());
 }
 
 TEST_CASE("short flags, global flags and those of other commands are not taken as values") {
     for (const char* next :
-         {"-h", "--help", "--version", "-o", "-ojson", "--dry-run", "--data=secret"}) {
+         {"-h", "--help", "--version", "-o", "-ojson", "-f=secret", "--dryrun", "--data=secret"}) {
         INFO(next);
         const ParsedCommandLine parsed = parse({"keys", "revoke", "k", "--reason", next});
         CHECK(parsed.exit_code == ExitCode::usage);
@@ -136,12 +166,13 @@ TEST_CASE("-f is --file, as kubectl spells it") {
                                Words{"apply", "-fa=b"}, Words{"workspaces", "create", "-f", "a=b"}})
         CHECK(parse(words).line.value("file") == "a=b");
     CHECK(parse({"apply", "-f", "-", "--file", "b"}).line.flags.at("file") == Words{"-", "b"});
-    CHECK(parse({"apply", "--reason", "-f", "a"}).exit_code == ExitCode::usage);
+    for (const char* file : {"-f", "-f=b", "-fb"})
+        CHECK(parse({"apply", "-f", "a", "--reason", file}).exit_code == ExitCode::usage);
 }
 
 TEST_CASE("a value may be empty, begin with a dash, or end with an equals sign") {
     for (const std::string value :
-         {"", "-", "--", "-7d", "-owner", "--unheard-of=", "--dry-run was fine", "YQ==", "list"}) {
+         {"", "-", "--", "-7d", "-owner", "--dry-run was fine", "YQ==", "list"}) {
         INFO(value);
         for (const CommandLine& line : {parse({"erase", "--reason", value, "--dry-run"}).line,
                                         parse({"erase", "--reason=" + value, "--dry-run"}).line}) {
@@ -150,7 +181,6 @@ TEST_CASE("a value may be empty, begin with a dash, or end with an equals sign")
         }
     }
     CHECK(parse({"erase", "--reason=--dry-run"}).line.value("reason") == "--dry-run");
-    CHECK(parse({"erase", "--reason", "--dryrun"}).warnings.size() == 1);
 }
 
 TEST_CASE("the words after two dashes stay as they are") {

@@ -379,7 +379,13 @@ void RequestBody::amounts(const std::string& flag, std::string_view member) {
                 return refuse("--" + flag, "takes one meter; repeat the flag for each");
             if (!seen.insert(name).second) return refuse("--" + flag, "names " + name + " twice");
             const auto units = written_number(*text);
-            if (!units && !text->empty()) return refuse("--" + flag + " " + name, units.error());
+            const bool is_cap = member == "overageCaps";
+            if (text->empty()) {
+                return refuse("--" + flag + " " + name,
+                              is_cap ? "is empty; to remove the cap, write unlimited" : "is empty");
+            }
+            if (!units && !(is_cap && *text == "unlimited"))
+                return refuse("--" + flag + " " + name, units.error());
             set(name, units ? json_number(*units) : JsonValue{});
         }
     });

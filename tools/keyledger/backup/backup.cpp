@@ -25,6 +25,11 @@ std::string backup_target(const CommandLine& line) {
 
 Result<void, std::string> check_backup_flags(const CommandLine& line) {
     const bool to_bucket = is_bucket_url(backup_target(line));
+    const std::string format = line.value("output").value_or("table");
+    if (!std::ranges::contains(outputs_of(*line.command), format))
+        return "--output: must be json, ndjson or table";
+    if (format != "table" && backup_target(line) == "-")
+        return "--output and --to - can't be combined";
     if (!line.has("data") && (line.has("with-log-key") || line.has("signing-key")))
         return "--with-log-key and --signing-key need --data: a server never sends its signing key";
     for (const std::string flag : {"url", "ca", "token-file", "curl", "every"})
@@ -141,7 +146,7 @@ ExitCode back_up_from(const CommandLine& line, BackupSource& source, HttpClient*
     const auto manifest = TRY(receive_backup(line, send, to));
     if (!manifest.flaw.empty()) return report_unrestorable(line, manifest, to);
     source.note_full_backup();
-    return show(backup_summary(manifest, to) + '\n');
+    return show_backup_made(line, manifest, to);
 }
 
 ExitCode back_up_server(Api& api) {

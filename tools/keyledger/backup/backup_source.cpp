@@ -1,6 +1,7 @@
 #include "tools/keyledger/backup/backup_source.hpp"
 
 #include "http/text/json_build.hpp"
+#include "http/text/json_view.hpp"
 #include "ledger/backup/backup_directory.hpp"
 #include "ledger/backup/backup_writer.hpp"
 #include "ledger/backup/bucket_manifest.hpp"
@@ -294,6 +295,25 @@ ExitCode report_unrestorable(const CommandLine& line, const BackupManifest& mani
 std::string backup_summary(const BackupManifest& manifest, const std::string& place) {
     return "backed up " + grouped(manifest.events) + " events, " + grouped(manifest.bytes) +
            " bytes, to " + place;
+}
+
+ExitCode show_backup_made(const CommandLine& line, const BackupManifest& manifest,
+                          const std::string& place, const std::optional<BucketUpload>& upload) {
+    const std::string format = line.value("output").value_or("table");
+    if (format == "table") {
+        const std::string more =
+            upload ? " as " + upload->name + "; uploaded " + grouped(upload->bytes) + " bytes" : "";
+        return show(backup_summary(manifest, place) + more + "\n");
+    }
+    JsonValue made = json_object();
+    add_member(made, "to", json_text(place));
+    add_member(made, "events", json_number(manifest.events));
+    add_member(made, "bytes", json_number(manifest.bytes));
+    if (upload) {
+        add_member(made, "name", json_text(upload->name));
+        add_member(made, "uploadedBytes", json_number(upload->bytes));
+    }
+    return show(format == "json" ? indented_json(made) : to_json(made) + "\n");
 }
 
 }}  // namespace keyledger::tools

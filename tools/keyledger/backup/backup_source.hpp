@@ -56,4 +56,12 @@ ExitCode report_unrestorable(const CommandLine& line, const BackupManifest& mani
 // "backed up 12 events, 3,456 bytes, to PLACE"
 std::string backup_summary(const BackupManifest& manifest, const std::string& place);
 
+struct BucketUpload {
+    std::string name;
+    std::uint64_t bytes = 0;
+};
+// Prints that summary, or with --output the same facts as JSON.
+ExitCode show_backup_made(const CommandLine& line, const BackupManifest& manifest,
+                          const std::string& place, const std::optional<BucketUpload>& upload = {});
+
 }}  // namespace keyledger::tools

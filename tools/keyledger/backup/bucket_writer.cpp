@@ -85,8 +85,8 @@ ExitCode BucketWriter::back_up(BackupSource& source) {
     if (is_unrestorable_)
         return report_unrestorable(line_, sent, bucket_.url_of() + " as " + to_text(newest_.name));
     if (const ExitCode noted = source.confirm(); noted != ExitCode::success) return noted;
-    return show(backup_summary(sent, bucket_.url_of()) + " as " + to_text(newest_.name) +
-                "; uploaded " + grouped(uploaded_) + " bytes\n");
+    return show_backup_made(line_, sent, bucket_.url_of(),
+                            BucketUpload{to_text(newest_.name), uploaded_});
 }
 
 Result<void, Failure> BucketWriter::survey() {

@@ -441,10 +441,10 @@ ParsedCommandLine parse_command_line(CommandTable table,
     root.require_subcommand(0, 1);
     root.set_help_flag("-h,--help");
     root.add_flag("--version")->disable_flag_override();
-    const std::vector<Leaf> leaves = add_commands(table, paired->words, root);
+    const std::vector<Leaf> leaves = add_commands(table, *paired, root);
     // CLI11 reports by throwing; from here on it is a value.
     try {
-        root.parse(std::vector<std::string>(paired->words.rbegin(), paired->words.rend()));
+        root.parse(std::vector<std::string>(paired->rbegin(), paired->rend()));
     } catch (const CLI::CallForHelp&) {
         return help_about(table, words_of(&innermost(root)));
     } catch (const CLI::ParseError& error) {
@@ -454,9 +454,7 @@ ParsedCommandLine parse_command_line(CommandTable table,
     for (const Leaf& leaf : leaves) {
         const bool asked_by_flag = root.count("--version") > 0 && leaf.row->words == "version";
         if (leaf.app != &chosen && !asked_by_flag) continue;
-        ParsedCommandLine parsed = line_of(table, root, leaf, default_workspace);
-        add_line_warnings(parsed, paired->warnings);
-        return parsed;
+        return line_of(table, root, leaf, default_workspace);
     }
     return unknown_command(table, chosen);
 }

@@ -7,8 +7,9 @@
 
 namespace keyledger { inline namespace tools {
 
-// Returns the problem with an ambiguous time, or an empty text. A value that can't be read stays as
-// it is, and the command or the server refuses it.
+// Returns the problem with an empty or ambiguous value, or an empty text. A word that removes a
+// field, such as `unlimited`, becomes the empty value that commands send as null. A value that
+// can't be read stays as it is, and the command or the server refuses it.
 std::string normalize_flag_values(CommandLine& line);
 
 }}  // namespace keyledger::tools

@@ -33,15 +33,16 @@ std::string without_flag_value(const std::string& word) {
     return word.substr(0, word.find('='));
 }
 
-// The flags of other commands count too: `--reason --dry-run` must not run a command that has no
-// dry run. Other words with a dash, such as `-7d` or `-owner`, are values.
-bool is_known_flag(CommandTable table, const FlagForms& own, const std::string& word) {
+// Mistyped flags and those of other commands count too: `--reason --dryrun` must not run the
+// command for real. Other words with one dash, such as `-7d` or `-owner`, are values.
+bool looks_like_flag(CommandTable table, const FlagForms& own, const std::string& word) {
     const std::string name = without_flag_value(word);
-    if (own.contains(name) || name == "--help" || name == "-h" || name == "--version") return true;
-    return std::ranges::any_of(table, [&](const CommandRow& row) {
-        if (name.starts_with("--")) return flag_forms_of(row).contains(name);
-        return name.starts_with("-o") && std::ranges::count(outputs_of(row), name.substr(2)) > 0;
-    });
+    if (name.starts_with("--")) return name.size() > 2 && !name.contains(' ');
+    if (own.contains(name) || name == "-h" || name == "-f") return true;
+    if (name.starts_with("-f")) return own.contains("-f");  // as in -fplans.yaml
+    return name.starts_with("-o") && std::ranges::any_of(table, [&](const CommandRow& row) {
+               return std::ranges::contains(outputs_of(row), name.substr(2));
+           });
 }
 
 bool begins_a_command(CommandTable table, const std::string& words) {
@@ -51,24 +52,23 @@ bool begins_a_command(CommandTable table, const std::string& words) {
     });
 }
 
-std::string missing_value_problem(const std::string& flag, const std::string& next) {
-    const std::string problem =
-        flag + ": needs a value, but is followed by the flag " + without_flag_value(next);
+std::string missing_value_problem(const std::string& flag) {
+    const std::string problem = flag + ": needs a value, but is followed by a flag";
     if (!flag.starts_with("--")) return problem + "; nothing was done";
     return problem + "; nothing was done. If that is the value, write " + flag + "=VALUE";
 }
 
 }  // namespace
 
-Result<PairedWords, std::string> pair_flags_with_values(CommandTable table,
-                                                        const std::vector<std::string>& words) {
-    PairedWords paired;
+Result<std::vector<std::string>, std::string> pair_flags_with_values(
+    CommandTable table, const std::vector<std::string>& words) {
+    std::vector<std::string> paired;
     std::string command;
     FlagForms forms;
     auto next = words.begin();
     while (next != words.end() && *next != "--") {
         const std::string& word = *next++;
-        paired.words.push_back(word);
+        paired.push_back(word);
         const std::string name = without_flag_value(word);
         const auto flag = forms.find(name);
         if (flag == forms.end()) {
@@ -78,28 +78,21 @@ Result<PairedWords, std::string> pair_flags_with_values(CommandTable table,
             if (const CommandRow* row = find_command(table, command)) forms = flag_forms_of(*row);
         } else if (word == name + "=") {
             if (flag->second == FlagForm::plain_switch) return name + ": takes no value";
-            paired.words.back() = name;
-            if (flag->second == FlagForm::with_value) {
-                paired.words.emplace_back();
-            } else {
-                // A server that has been started like this must still start after an upgrade.
-                paired.warnings.push_back(word + " turns the setting on; write true or false");
-            }
+            if (flag->second == FlagForm::setting_switch)
+                return name + ": is empty; write true or false";
+            paired.back() = name;
+            paired.emplace_back();
         } else if (word != name && !name.starts_with("--")) {
             // kubectl accepts -f=FILE, of which CLI11 would keep the equals sign.
-            paired.words.back() = name;
-            paired.words.push_back(word.substr(name.size() + 1));
+            paired.back() = name;
+            paired.push_back(word.substr(name.size() + 1));
         } else if (word == name && flag->second == FlagForm::with_value && next != words.end()) {
             const std::string& value = *next++;
-            if (is_known_flag(table, forms, value)) return missing_value_problem(name, value);
-            if (value.starts_with("--") && value.find(' ') == std::string::npos) {
-                paired.warnings.push_back("the word after " + name +
-                                          " looks like a flag, but is taken as its value");
-            }
-            paired.words.push_back(value);
+            if (looks_like_flag(table, forms, value)) return missing_value_problem(name);
+            paired.push_back(value);
         }
     }
-    paired.words.insert(paired.words.end(), next, words.end());
+    paired.insert(paired.end(), next, words.end());
     return paired;
 }
 

@@ -10,14 +10,10 @@
 
 namespace keyledger { inline namespace tools {
 
-struct PairedWords {
-    std::vector<std::string> words;  // `--x=` has become `--x` and an empty word
-    std::vector<std::string> warnings;
-};
-
-// Fails if a flag that needs a value is followed by another flag, or a switch has an empty value.
-// No message repeats a value, since it may be a secret.
-Result<PairedWords, std::string> pair_flags_with_values(CommandTable table,
-                                                        const std::vector<std::string>& words);
+// Returns the words, in which `--x=` has become `--x` and an empty word. Fails if a flag that needs
+// a value is followed by what looks like a flag, or a switch has an empty value. No message repeats
+// a value, since it may be a secret.
+Result<std::vector<std::string>, std::string> pair_flags_with_values(
+    CommandTable table, const std::vector<std::string>& words);
 
 }}  // namespace keyledger::tools

@@ -59,7 +59,6 @@ ExitCode submit_new_identity(Api& api, const std::string& path, RequestBody& bod
         return api.fail("give either --role or --scopes; see `keyledger identity roles`",
                         ExitCode::usage);
     // An unset shell variable must not grant all workspaces.
-    if (line.value("workspace") == "") return api.fail("--workspace: is empty", ExitCode::usage);
     body.key_settings();
     body.text("role", "role");
     body.words("scopes", "scopes");

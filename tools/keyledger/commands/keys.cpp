@@ -106,7 +106,9 @@ ExitCode show_changed_record(Api& api, const HttpCall& call, Promised promised) 
     const auto warn_if_own = [&](const std::string& flag, std::string_view member) {
         const JsonValue* const own = record.find(member);
         if (!own || !own->find("limit") || line.has(flag)) return;
-        api.fail("warning: its own limit overrides the plan; remove it with --" + flag + " ''",
+        const bool is_customer = line.command->words.starts_with("customers ");
+        api.fail("warning: its own limit overrides the plan; remove it with --" + flag +
+                     (is_customer ? " ''" : " unlimited"),
                  ExitCode::success);
     };
     if (!line.value("plan").value_or("").empty()) {

@@ -128,7 +128,7 @@ void warn_of_denied_token(const Api& api, const JsonValue& key, SecretChange cha
     // Whoever creates a key with a later start has asked for just that.
     if (status == "pending" && change == SecretChange::rotated) {
         warn("the key is not valid before " + text_at(key, "notBefore"),
-             "keys update " + id + " --not-before ''");
+             "keys update " + id + " --not-before none");
     }
     if (time_at(key, "accountSuspendedAt")) {
         warn("the key's customer or account is suspended",

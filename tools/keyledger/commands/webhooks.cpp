@@ -95,9 +95,6 @@ ExitCode create_webhook(Api& api) {
         return api.fail("--to or --to-file is missing; see `keyledger help webhooks create`",
                         ExitCode::usage);
     }
-    // An unset variable in a script must not send the notices of all workspaces.
-    if (line.value("workspace") == "")
-        return api.fail("--workspace: is empty; leave it out for all workspaces", ExitCode::usage);
     RequestBody body(line);
     TRY(add_receiver(api, body));
     body.text("workspace", "workspace");

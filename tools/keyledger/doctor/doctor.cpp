@@ -1,6 +1,7 @@
 #include "tools/keyledger/doctor/doctor.hpp"
 
 #include "http/edge/edge_identity.hpp"
+#include "http/text/json_build.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/log_value.hpp"
 #include "replication/cluster/way_back.hpp"
@@ -22,6 +23,7 @@
 #include "tools/keyledger/doctor/doctor_webhooks.hpp"
 #include "tools/keyledger/doctor/doctor_workspaces.hpp"
 #include "tools/keyledger/doctor/doctor_zones.hpp"
+#include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -43,8 +45,22 @@ constexpr std::size_t subject_columns = 13;  // "clock, server"
 // Shows each finding when it is there: the next one may take a while.
 class DoctorReport {
 public:
+    explicit DoctorReport(const CommandLine& line) {
+        if (line.value("output") == "json") items_.emplace(OutputFormat::json, no_columns);
+        if (line.value("output") == "ndjson") items_.emplace(OutputFormat::ndjson, no_columns);
+    }
+
     void add(const Finding& finding) {
         has_failure_ = has_failure_ || finding.health == Health::fail;
+        if (items_) {
+            JsonValue item = json_object();
+            add_member(item, "status", json_text(std::string(to_text(finding.health))));
+            add_member(item, "subject", json_text(finding.subject));
+            add_member(item, "finding", json_text(finding.what));
+            add_member(item, "advice", json_text_or_null(finding.advice));
+            is_printed_ = items_->show({std::move(item)}) && is_printed_;
+            return;
+        }
         std::string line(to_text(finding.health));
         line.resize(std::max<std::size_t>(line.size(), 4), ' ');
         std::string subject = finding.subject;
@@ -56,11 +72,15 @@ public:
     void add(const std::vector<Finding>& findings) {
         for (const Finding& finding : findings) add(finding);
     }
-    ExitCode exit_code() const {
+    ExitCode finish() {
+        if (items_) is_printed_ = items_->end() && is_printed_;
         return has_failure_ || !is_printed_ ? ExitCode::error : ExitCode::success;
     }
 
 private:
+    static constexpr std::span<const Column> no_columns{};
+
+    std::optional<ItemStream> items_;  // without it, lines of text
     bool has_failure_ = false, is_printed_ = true;
 };
 
@@ -240,7 +260,7 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
         print_error("keyledger doctor: " + access.error().what);
         return access.error().exit_code;
     }
-    DoctorReport report;
+    DoctorReport report(line);
     report.add(look_at_file_limit(settings.limits.connections_max));
     if (const auto key = key_beside_config(settings, loaded.config_file)) {
         settings.signing_key = *key;
@@ -268,7 +288,7 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
     if (has_subject && !line.has("url") && !std::getenv("KEYLEDGER_URL")) {
         report.add(certificates);
         report.add(judge_safeguards(safeguards, system_clock().now()));
-        return report.exit_code();
+        return report.finish();
     }
     HttpClient client(access->url, access->authority);
     const AskedServer server = ask_server(client);
@@ -277,7 +297,7 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
     look_at_server(server, access->credential, settings, is_ledger_bad, safeguards, report);
     const Timestamp server_time = system_clock().now() + server.ahead.value_or(milliseconds(0));
     report.add(judge_safeguards(safeguards, server_time));
-    return report.exit_code();
+    return report.finish();
 }
 
 }}  // namespace keyledger::tools

@@ -26,6 +26,7 @@ constexpr CommandFlag backup_flags[] = {
      "read-only, the target needs room for two copies of the ledger"},
     {"with-log-key", "", "With --data: include the signing key. Protect the backup accordingly"},
     {"signing-key", "FILE", "With --data: signing key, if not DIR/log.key"},
+    text_output_flag,
     {"curl", "",
      "Print the equivalent curl command, which returns a tar archive, without running it"},
 };

@@ -32,7 +32,7 @@ constexpr CommandFlag field_flags[] = {
     {"suspend-unused-after", "DURATION", "Suspend keys that are unused for this long, such as 90d"},
     {"on-stale", "deny|serve", "Whether a node that is cut off denies checks or answers them"},
     {"stale-for", "DURATION",
-     "With --on-stale serve: for how long at most, such as 15m; '' removes the limit"},
+     "With --on-stale serve: for how long at most, such as 15m, or unlimited"},
     {"require-customer", "true|false", "Refuse new keys whose owner is not a customer"},
     {"derived-tokens", "DURATION", "Allow derived tokens that last up to this long, such as 1h"},
     repeatable({"token-from", "PLACE",
@@ -142,6 +142,7 @@ constexpr CommandFlag doctor_flags[] = {
     {"backups", "URL", "Download and check the newest backup in s3://BUCKET/PREFIX"},
     {"identity", "FILE", "With --backups: secret key from age-keygen"},
     credentials_command_flag,
+    text_output_flag,
 };
 
 constexpr CommandFlag health_flags[] = {
@@ -181,7 +182,7 @@ constexpr CommandRow rows[] = {
      .summary = "Update a workspace",
      .about =
          "The file is a JSON merge patch (RFC 7396): fields that it leaves out stay as they are.\n"
-         "--max-key-lifetime '' removes the maximum. Existing keys keep their expiry;\n"
+         "--max-key-lifetime unlimited removes the maximum. Existing keys keep their expiry;\n"
          "`audit report over-lifetime` lists those that outlive the maximum.\n"
          "--suspend-unused-after '' stops warnings and suspensions, but resumes no key.\n",
      .example = "keyledger workspaces update acme --file patch.json --if-match 2\n"

@@ -105,7 +105,7 @@ ExitCode print_help(const CommandLine& line) {
 
 constexpr CommandFlag token_inspect_flags[] = {
     {"file", "FILE", "File to read the token from [standard input]"},
-    {.name = "output", .value = "FORMAT", .help = "json, ndjson or table [table]", .letter = 'o'},
+    text_output_flag,
 };
 
 constexpr CommandFlag completion_command_flags[] = {

@@ -60,6 +60,9 @@ constexpr auto concatenated(const CommandFlag (&first)[First], const CommandFlag
 // For a list that isn't paged. Those with ClientUse::lists have CSV anyway.
 inline constexpr std::string_view csv_output[] = {"csv"};
 
+// For commands that print text in a pipe too, because existing scripts read it.
+inline constexpr CommandFlag text_output_flag = {
+    .name = "output", .value = "FORMAT", .help = "json, ndjson or table [table]", .letter = 'o'};
 inline constexpr CommandFlag denied_checks_flag = {"denied", "", "Only denied checks"};
 inline constexpr CommandFlag checks_since_flag = {"since", "TIME",
                                                   "Only from this time on, such as -1h"};

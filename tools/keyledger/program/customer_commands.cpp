@@ -34,7 +34,7 @@ constexpr CommandFlag set_flags[] = {
     quota_lease_flag,
     named_limit_flag,
     repeatable({"overage-cap", "METER=UNITS",
-                "Their cap, which they can change; yours is the quota's overage"}),
+                "Their cap, which they can change, or unlimited; yours is the quota's overage"}),
     {"metadata", "JSON", "JSON object with your own data"},
     {"expires-at", "TIME", "When all their keys stop working, such as 14d for a trial"},
     fields_file_flag,
@@ -115,8 +115,8 @@ constexpr CommandRow rows[] = {
      .summary = "Create or update a customer",
      .about = "OWNER is your own ID of the customer, and every key with that owner is theirs.\n"
               "It merges the flags into an existing customer: fields that you leave out stay\n"
-              "as they are, and '' clears one. It is safe to repeat, and reopens a closed\n"
-              "customer.\n",
+              "as they are, and '' clears one, but only - removes the plan. It is safe to repeat,\n"
+              "and reopens a closed customer.\n",
      .example = "keyledger customers set cus_42 --workspace acme --name Globex --plan free\n",
      .flags = set_flags,
      .argument = "OWNER",

@@ -258,7 +258,10 @@ constexpr CommandRow rows[] = {
      .words = "keys update",
      .summary = "Update a key",
      .about =
-         "Fields that you leave out stay as they are. An empty value clears a field: --owner ''.\n"
+         "Fields that you leave out stay as they are. To remove one, write `unlimited` for a "
+         "limit,\n"
+         "`never` for the expiry, `any` for an allow list, `none` for --not-before, `-` for an\n"
+         "owner, plan, account or resource, and '' for the others.\n"
          "--metadata and --trust are merged: set a member or claim to null to remove it.\n"
          "The origins that you give with --allowed-origin replace the key's list.\n"
          "A new quota window or time zone doesn't refill the quota.\n"
@@ -268,8 +271,8 @@ constexpr CommandRow rows[] = {
          "keyledger keys update key_01J00000000000000000000000 --name second --rate-limit 600/1m\n"
          "keyledger keys update key_01J00000000000000000000000 --quota 500/day --time-zone "
          "Asia/Tokyo\n"
-         "keyledger keys update key_01J00000000000000000000000 --account '' --allowed-origin ''\n"
-         "keyledger keys update key_01J00000000000000000000000 --expires-at '' --if-match 3\n",
+         "keyledger keys update key_01J00000000000000000000000 --account - --allowed-origin any\n"
+         "keyledger keys update key_01J00000000000000000000000 --expires-at never --if-match 3\n",
      .flags = update_flags,
      .argument = "[KEY...]",
      .client = ClientUse::commands},

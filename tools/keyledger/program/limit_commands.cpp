@@ -164,7 +164,7 @@ constexpr CommandRow rows[] = {
      .about =
          "Fields that you leave out stay as they are, and so does what was used. The account's "
          "own\n"
-         "limits override those of its plan: remove them with --quota '' and --rate-limit ''.\n"
+         "limits override those of its plan: remove them with the value `unlimited`.\n"
          "Also needs keys:read; without it, give the account's ID to `keys update`.\n",
      .example = "keyledger accounts update key_01J00000000000000000000000 --plan pro\n",
      .flags = update_flags,

@@ -89,8 +89,8 @@ constexpr CommandRow rows[] = {
      .words = "plans update",
      .summary = "Change a plan for all its keys and accounts",
      .about =
-         "Fields that you leave out stay as they are, and so does what was used. An empty value\n"
-         "removes a limit: --quota '', --scopes '', --named-limit daily: or daily:overage=.\n",
+         "Fields that you leave out stay as they are, and so does what was used. These\n"
+         "remove a limit: --quota unlimited, --scopes -, --named-limit daily: or daily:overage=.\n",
      .example = "keyledger plans update pro --workspace acme --quota 20000\n",
      .flags = update_flags,
      .argument = "SLUG",

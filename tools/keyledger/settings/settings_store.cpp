@@ -108,7 +108,8 @@ Problem store_one(const ChoiceField& field, const RawValue::Part& part) {
     return std::nullopt;
 }
 
-// Flags and variables take lists with commas between; a flag may also stand more than once.
+// Flags and variables take lists with commas, and perhaps spaces, between; a flag may also stand
+// more than once.
 std::vector<RawValue::Part> list_parts(const RawValue& raw) {
     if (raw.form != ValueForm::text) return raw.parts;
     std::vector<RawValue::Part> parts;
@@ -116,7 +117,7 @@ std::vector<RawValue::Part> list_parts(const RawValue& raw) {
         std::size_t begin = 0;
         while (begin <= part.text.size()) {
             const std::size_t end = std::min(part.text.find(',', begin), part.text.size());
-            parts.push_back({part.text.substr(begin, end - begin), part.place});
+            parts.push_back({trimmed_token(part.text.substr(begin, end - begin)), part.place});
             begin = end + 1;
         }
     }
