@@ -7209,8 +7209,8 @@ paths:
           in: query
           description: |
             If true, a range also has the access that was granted and ended within one millisecond of the ledger's
-            time, as items whose `from` equals their `to`. Set it for an audit: the ledger's time stands still while
-            a clock that was set back catches up, so such access can have been long. These items can be on
+            time, as items whose `from` equals their `to`. Set it for an audit: up to 0.6.0, the ledger's time stood
+            still while a clock was behind it, so such access can have been long. These items can be on
             another page than the key's other periods.
           schema:
             type: boolean
@@ -18125,6 +18125,7 @@ components:
             Why the node is not ready:
 
             - `starting`, `stopping`, `quarantined`
+            - `other_ledger`: it has a ledger of its own, but its setting `join` leads to another one
             - `disk_stalled`: its disk has finished no write for 15 seconds; an only voter says so only once a
               change that restricts access has waited that long
             - `clock_off`: its clock differs from those of most other nodes; it can't lead either until the

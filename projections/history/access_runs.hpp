@@ -33,7 +33,7 @@ struct AccessQuestion {
 };
 
 // The part of a run that is in the range; `to` is excluded. It is empty if the run began and ended
-// at the same ledger time. That time stands still while a clock that was set back catches up, so
+// at the same ledger time. Up to 0.6.0, that time stood still while a clock was behind it, so
 // such access may have been long.
 struct AblePeriod {
     Timestamp from{}, to{};

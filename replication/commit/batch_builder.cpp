@@ -130,7 +130,7 @@ void BatchBuilder::drop() {
     uses_.reset();
 }
 
-// A wall clock that was set back stands still until it has caught up.
+// No event is earlier than the one before it, whatever the clock says.
 Timestamp BatchBuilder::now() const {
     const Timestamp newest = uses_ ? uses_->newest : growing_.view().ledger_time();
     return std::max(clock_.now(), newest);

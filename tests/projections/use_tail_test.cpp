@@ -160,6 +160,26 @@ TEST_CASE("uses are written by key, each event once, and add to three buckets") 
     CHECK(rows_of(log, Family::history).size() == 4);
 }
 
+TEST_CASE("uses that are written in slices add up to the same rows") {
+    MemoryLog whole, sliced;
+    UseTail one, other;
+    constexpr std::uint32_t events = 100, keys = 300;
+    for (std::uint32_t seq = 0; seq < events; ++seq) {
+        std::vector<UseRow> rows;
+        for (std::uint32_t key = 1; key <= keys; ++key)
+            rows.push_back(use_row(key, seq + 1, noon + seq * 1s));
+        one.add(seq, uses_of(rows));
+        other.add(seq, uses_of(rows));
+    }
+    REQUIRE(other.blocks().size() > 4);
+    REQUIRE(write_use_rows(whole, one).has_value());
+    REQUIRE(write_use_rows_in_slices(sliced, other).has_value());
+    CHECK(other.size() == 0);
+    CHECK(use_rows_end(sliced) == events);
+    CHECK(rows_of(sliced, Family::usage) == rows_of(whole, Family::usage));
+    CHECK(rows_of(sliced, Family::history) == rows_of(whole, Family::history));
+}
+
 TEST_CASE("usage and history are the same wherever the rows end") {
     const std::uint64_t seed = test_seed();
     INFO("KEYLEDGER_TEST_SEED=" << seed);

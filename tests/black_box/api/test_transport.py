@@ -8,7 +8,7 @@ import socket
 from harness.cases import LedgerCase
 from harness.client import RawConnection
 from harness.privileges import needs_privilege
-from harness.program import PATIENCE, eventually, within
+from harness.program import BINARY, PATIENCE, eventually, run_program, within
 
 IDLE_CONNECTIONS = 1000
 FEW_FILES = 712  # the fewest with which a server starts
@@ -291,3 +291,10 @@ class FewFiles(LedgerCase):
         self.connect()
         self.key(home)
         self.assertIn("connections_limited", self.server.log_tail())
+
+    def test_a_server_with_too_few_files_for_its_ledger_refuses_to_start(self):
+        limited = f'ulimit -n {FEW_FILES - 1} && exec "$@"'
+        serve = (BINARY, "serve", "--dev", "--listen", "127.0.0.1:0")
+        refused = run_program("-c", limited, "sh", *serve, binary="/bin/sh")
+        self.assertEqual(refused.returncode, 78, refused)
+        self.assertIn(f"needs at least {FEW_FILES}", refused.stderr)

@@ -35,6 +35,7 @@ class SetBackCase(MovedClockCase, ExportCase):
         """Records of earlier requests would still move the ledger's time. A restart writes them."""
         self.clock.move(-HOUR)
         self.restart()
+        self.clock.stop_ledger_time()
 
     def use_and_revoke_in_no_time(self, home):
         """Returns a customer's key and an admin key. The clock is right again afterwards."""
@@ -280,9 +281,20 @@ class OnEveryNode(ClusterCase):
         cls.addClassCleanup(cls.cluster.close)
 
     def revoke_at_once(self, node, home):
-        key = self.key(node, home, scopes=["*"])
-        self.expect(settled(node.root().post, f"/v1/keys/{key.id}:revoke", {}))
-        return key.id
+        def revoked(workspace):
+            key = self.key(node, workspace, scopes=["*"])
+            self.expect(settled(node.root().post, f"/v1/keys/{key.id}:revoke", {}))
+            return key.id
+
+        revoked(self.workspace(node))  # waits for old leases, which can't end once time has stopped
+        # The leader's time stops last, so that no other node reports a later one.
+        for one in sorted(self.cluster.nodes, key=lambda one: one is node):
+            one.clock.stop_ledger_time()
+        try:
+            return revoked(home)
+        finally:
+            for one in self.cluster.nodes:
+                one.clock.move(0)
 
     def assert_all_list(self, home, keys):
         self.cluster.wait_until_applied()

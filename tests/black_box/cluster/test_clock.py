@@ -41,6 +41,42 @@ class ClockSetBack(MovedClockCase):
         self.assertEqual(self.code(new.token), "valid")
 
 
+class TimeGoesOn(MovedClockCase):
+    """Each test has a server of its own."""
+
+    def setUp(self):
+        type(self).setUpClass()
+
+    def test_a_key_that_expired_on_an_idle_server_stays_expired(self):
+        home, ends = self.workspace(), self.clock.now() + 3
+        key = self.key(home, expiresAt=rfc3339(ends))
+        eventually(lambda: self.clock.now() > ends + 0.1, 10, "the key's expiry")
+        self.clock.move(-HOUR)
+        eventually(lambda: "clock_behind_ledger" in self.server.log_tail(), 10, "a clock behind")
+        self.assertEqual(self.code(key.token), "expired")
+
+    def test_a_rate_limit_refills_while_the_clock_is_behind_also_after_a_restart(self):
+        key = self.key(self.workspace(), rateLimit={"limit": 1, "window": "1s"})
+        self.clock.move(-HOUR)
+        for _ in range(2):
+            eventually(lambda: self.code(key.token) == "rate_limited", 10, "a limit that is reached")
+            eventually(lambda: self.code(key.token) == "valid", 10, "a limit that has refilled")
+            self.restart()
+
+    def test_the_clock_catches_up_with_the_ledger(self):
+        home = self.workspace()
+        self.clock.move(-2)
+        times = []
+
+        def has_caught_up():
+            times.append(seconds_of(self.key(home).document["createdAt"]))
+            return times[-1] <= self.clock.now()
+
+        eventually(has_caught_up, 15, "an event at the time of the clock")
+        self.assertEqual(times, sorted(times))
+        self.assertGreater(len(set(times)), 2)
+
+
 class ClockSetBackWhileRunning(MovedClockCase):
     @classmethod
     def prepare_server(cls):

@@ -121,13 +121,46 @@ class Joining(unittest.TestCase):
         self.assertEqual(node.spawn(node.address).wait(STOP_SECONDS), NOT_FOUND)
         self.assertIn("--join https://", node.log_tail())
 
-    def test_a_ledger_that_is_there_already_does_not_join_and_says_so(self):
+    def own_ledger(self):
+        """As after `init` with the same settings on every machine."""
         node = Node()
         self.addCleanup(node.close)
-        node.init()
-        node.arguments += ["--join", "http://127.0.0.1:1", "--join-token-file", "none"]
-        node.start()
-        self.assertIn("join_ignored", node.log_tail())
+        node.init({"KEYLEDGER_ORIGIN": "keys.example.com"})
+        return node
+
+    def test_a_node_with_a_ledger_of_its_own_is_not_ready_while_join_leads_to_another(self):
+        first, stray = self.own_ledger().start(), self.own_ledger()
+        stray.join(first, first.root_token)
+        self.assertEqual(stray.client().get("/readyz?verbose").json["reason"], "other_ledger")
+        self.assertEqual(stray.client().post("/v1/verify", {"token": first.root_token}).status, 503)
+        self.assertIn("join_leads_to_other_ledger", stray.log_tail())
+        doctor = run_program("doctor", "--url", f"http://{stray.address}")
+        self.assertIn("move its data directory away", doctor.stdout)
+        first.stop()
+        self.assertFalse(stray.is_ready())
+
+    def test_it_notices_a_cluster_that_starts_later_and_is_ready_once_that_has_joined_it(self):
+        late, early = self.own_ledger(), self.own_ledger()
+        token = early.root_token
+        early.join(late, token)
+        self.assertTrue(early.is_ready())
+        late.start()
+        eventually(lambda: not early.is_ready(), 10, "a node that isn't ready")
+        late.stop()
+        shutil.rmtree(late.data)
+        late.join(early, token)
+        eventually(early.is_ready, 20, "a node that is ready")
+
+    def test_a_first_node_whose_join_leads_to_itself_stays_ready(self):
+        """Helm's first pod finds nobody behind the service, and then itself."""
+        node = self.own_ledger()
+        node.join(node, node.root_token)
+
+        def asked():
+            self.assertTrue(node.is_ready())
+            return "join_leads_to_own_ledger" in node.log_tail()
+
+        eventually(asked, 10, "an answer from itself")
 
     def test_a_member_of_another_cluster_says_where_it_stays(self):
         old = self.enterContext(contextlib.closing(Cluster(voters=2)))

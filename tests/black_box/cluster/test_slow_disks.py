@@ -27,7 +27,7 @@ from harness.cluster import (
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import LightEdge, make_group
 from harness.metrics import metric
-from harness.program import HarnessError, Server, eventually, within
+from harness.program import HarnessError, Server, eventually, run_program, within
 
 ALL_DELAYS = (0.05, 0.3, 0.7, 1, 2, 5)
 PAUSE_SECONDS = 0.2
@@ -225,6 +225,14 @@ class OnlyVoter(SlowDiskCase):
         del self.keys["quota lease"]  # a reservation must be on a disk, and there is no other
         for delay in budget((2,), (0.05, 0.3, 1, 2)):
             self.assert_harmless(self.cluster.wait_for_leader, delay)
+
+    def test_doctor_names_slow_syncs_without_access_to_the_disk(self) -> None:
+        node = self.cluster.wait_for_leader()
+        self.addCleanup(node.host_below.heal)
+        node.host_below.slow_disk(0.7)
+        self.key(node, self.home)
+        doctor = run_program("doctor", "--url", f"http://{node.address}")
+        self.assertRegex(doctor.stdout, r"warn +disk, server +its latest sync took \d{3,} ms")
 
 
 class ThreeVoters(SlowDiskCase):

@@ -1,11 +1,14 @@
 // What a host does to a server when its disk or its clock is bad. Loaded before the C library.
 //
-// TEST_HOST_FILE names a file that faulty_host.py writes while the server runs. It has five numbers
+// TEST_HOST_FILE names a file that faulty_host.py writes while the server runs. It has six numbers
 // (int64, as the machine has them) and a path:
 //   how many milliseconds each sync takes longer; the errno with which it fails, or 0;
 //   how many milliseconds the wall clock is ahead;
 //   before which of its next changes to files the server is killed, or 0;
-//   how many milliseconds each write takes longer, if its file's path begins with that path.
+//   how many milliseconds each write takes longer, if its file's path begins with that path;
+//   the time since boot, in nanoseconds, at which the server's boot clock stands still, or 0.
+//
+// TEST_HOST_TRACE names a file that gets a line for each sync and rename.
 
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -28,7 +31,7 @@
 
 struct Host {
     volatile int64_t sync_milliseconds, sync_error, clock_milliseconds, last_change;
-    volatile int64_t write_milliseconds;
+    volatile int64_t write_milliseconds, stopped_uptime;
     char slow_directory[PATH_MAX];
 };
 
@@ -107,10 +110,21 @@ ssize_t pwrite(int file, const void* bytes, size_t size, off_t offset) {
     return real(file, bytes, size, offset);
 }
 
+static void trace(const char* call, const char* path) {
+    const char* name = getenv("TEST_HOST_TRACE");
+    const int file = name ? open(name, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600) : -1;
+    if (file < 0) return;
+    char real[PATH_MAX];
+    dprintf(file, "%s %s\n", call, realpath(path, real) ? real : path);
+    close(file);
+}
+
 int rename(const char* from, const char* to) {
     int (*real)(const char*, const char*) = dlsym(RTLD_NEXT, "rename");
     before_change();
-    return real(from, to);
+    const int failed = real(from, to);
+    if (!failed) trace("rename", to);
+    return failed;
 }
 
 int unlink(const char* path) {
@@ -121,6 +135,9 @@ int unlink(const char* path) {
 
 // What is written is in the kernel by then; whether it is on the disk, nobody knows.
 static int sync_with(int (*sync)(int), int file) {
+    char link[32];
+    snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+    trace("sync", link);
     delay(&host->sync_milliseconds);
     if (host->sync_error == 0) return sync(file);
     errno = (int)host->sync_error;
@@ -143,8 +160,21 @@ int sync_file_range(int file, off64_t offset, off64_t size, unsigned flags) {
     return real(file, offset, size, flags);
 }
 
+// The server's boot clock is CLOCK_MONOTONIC_RAW + CLOCK_BOOTTIME - CLOCK_MONOTONIC. Timers use
+// the last one, which must go on.
+static void stop_uptime(clockid_t clock, struct timespec* time) {
+    static _Thread_local struct timespec monotonic;
+    const int64_t stopped = host->stopped_uptime;
+    if (clock == CLOCK_MONOTONIC) monotonic = *time;
+    if (stopped == 0) return;
+    if (clock == CLOCK_BOOTTIME) *time = monotonic;
+    if (clock == CLOCK_MONOTONIC_RAW)
+        *time = (struct timespec){.tv_sec = stopped / 1000000000, .tv_nsec = stopped % 1000000000};
+}
+
 int clock_gettime(clockid_t clock, struct timespec* time) {
     const int failed = real_clock(clock, time);
+    if (!failed) stop_uptime(clock, time);
     if (!failed && clock == CLOCK_REALTIME) *time = moved(*time, host->clock_milliseconds);
     return failed;
 }

@@ -12,6 +12,7 @@ import shutil
 import struct
 import subprocess
 import tempfile
+import time
 
 from harness.program import missing_tool
 
@@ -21,7 +22,7 @@ COMPILER = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang")
 # run.py passes its own library on, so that not each file's process compiles one.
 LIBRARY_VARIABLE = "BLACK_BOX_HOST_LIBRARY"
 
-NUMBERS = struct.Struct("=qqqqq")  # with the path after them, `struct Host` of faulty_host.c
+NUMBERS = struct.Struct("=qqqqqq")  # with the path after them, `struct Host` of faulty_host.c
 PATH_MAX = 4096
 FOREVER_SECONDS = 10**9
 
@@ -50,7 +51,7 @@ class Host:
     def __init__(self, directory):
         self.path = pathlib.Path(directory) / "host"
         self.environment = {"LD_PRELOAD": str(library()), "TEST_HOST_FILE": str(self.path)}
-        self.clock_ahead = 0
+        self.clock_ahead = self.stopped_uptime = 0
         self.path.write_bytes(bytes(NUMBERS.size + PATH_MAX))
         self.heal()
 
@@ -89,7 +90,18 @@ class Host:
         self.clock_ahead += seconds
         self._write()
 
+    def stop_uptime(self):
+        """The server's boot clock stands still, a little ahead so that it doesn't go back."""
+        asleep = time.clock_gettime_ns(time.CLOCK_BOOTTIME) - time.monotonic_ns()
+        self.stopped_uptime = time.clock_gettime_ns(time.CLOCK_MONOTONIC_RAW) + asleep + 10**8
+        self._write()
+
+    def resume_uptime(self):
+        self.stopped_uptime = 0
+        self._write()
+
     def _write(self):
         numbers = (int(self.sync_longer * 1000), self.sync_error, int(self.clock_ahead * 1000))
         with open(self.path, "r+b") as file:  # in place: the server has it mapped
-            file.write(NUMBERS.pack(*numbers, self.last_change, int(self.write_longer * 1000)))
+            more = (self.last_change, int(self.write_longer * 1000), self.stopped_uptime)
+            file.write(NUMBERS.pack(*numbers, *more))

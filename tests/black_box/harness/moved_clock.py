@@ -41,7 +41,16 @@ class MovedClock:
         return time.time() + self.ahead
 
     def move(self, seconds):
+        self._host.resume_uptime()
         self._host.step_clock(seconds)
+
+    def stop_ledger_time(self):
+        """While the clock is behind the ledger, all events get the same time, until the next move.
+
+        Events can always share a millisecond, and versions up to 0.6.0 gave them all the same
+        time while a clock was behind.
+        """
+        self._host.stop_uptime()
 
     def move_to(self, moment):
         # By whole seconds, so that now() and the program round alike.

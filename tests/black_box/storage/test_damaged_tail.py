@@ -21,11 +21,11 @@ class DamagedTail(LedgerCase):
         return int((self.data / "checkpoint").read_text().splitlines()[1])
 
     def damage(self, at=-64, count=64):
-        """Zeros in the newest write-ahead log; returns it, and its bytes as they are then."""
+        """Garbage in the newest write-ahead log; returns it, and its bytes as they are then."""
         log = max((self.data / "ledger").glob("*.log"), key=lambda path: path.stat().st_size)
         data = bytearray(log.read_bytes())
         at %= len(data)
-        data[at : at + count] = bytes(count)
+        data[at : at + count] = b"\xff" * count
         log.write_bytes(data)
         return log, bytes(data)
 

@@ -26,6 +26,25 @@ std::vector<std::pair<std::string, std::string>> all_files(const std::string& di
 
 }  // namespace
 
+TEST_CASE("rows that are put beside the appends need no new file, and outlast a restart") {
+    const TemporaryDirectory directory;
+    const std::string path = directory.file("log");
+    {
+        const auto log = open_log(path, Mode::create);
+        REQUIRE(log->put({{Family::history, "b", "of an edit"}}).has_value());
+        const auto before = files_in(path, ".sst");
+        const auto written = log->put_beside([](const EventLog::RowSink& sink) {
+            sink(Family::history, "a", "1");
+            sink(Family::history, "c", "2");
+        });
+        REQUIRE(written.has_value());
+        CHECK(files_in(path, ".sst") == before);
+    }
+    const auto log = open_log(path);
+    CHECK(log->row(Family::history, "a") == "1");
+    CHECK(log->row(Family::history, "c") == "2");
+}
+
 TEST_CASE("what was appended is there after the log is opened again") {
     const TemporaryDirectory directory;
     const std::string path = directory.file("log");

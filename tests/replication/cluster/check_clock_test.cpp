@@ -1,5 +1,7 @@
 #include "replication/cluster/check_clock.hpp"
 
+#include "replication/cluster/time_floor.hpp"
+
 #include <catch2/catch.hpp>
 
 #include <chrono>
@@ -43,6 +45,29 @@ private:
     CheckClock::Steady::time_point steady_{100s};
     CheckClock clock_;
 };
+
+TEST_CASE("the floor of time goes on at half speed from the latest time that it was shown") {
+    const Timestamp start(1'800'000'000s);
+    const BootTime boot(100s);
+    TimeFloor floor;
+    floor.raise(start, boot);
+    floor.raise(start - 1h, boot + 2s);
+    CHECK(floor.at(boot + 10s) == start + 5s);
+    // A wall clock that was set back by an hour has caught up after two.
+    CHECK(floor.at(boot + 2h) == start - 1h + 2h);
+    floor.raise(start + 1min, boot + 10s);
+    CHECK(floor.at(boot + 12s) == start + 1min + 1s);
+}
+
+TEST_CASE("the clock of checks doesn't follow its source back beyond the floor") {
+    const Timestamp start(1'800'000'000s);
+    const CheckClock::Steady::time_point moment(100s);
+    CheckClock clock;
+    clock.stay_after(start);
+    clock.follow(moment, start - 1h, moment);
+    CHECK(clock.at(moment) == start);
+    CHECK(clock.at(moment + 2h) == start + 1h);
+}
 
 TEST_CASE("the check clock is never ahead of its source and never goes back") {
     TwoClocks clocks(GENERATE(range<std::uint64_t>(0, 20)));

@@ -200,8 +200,8 @@ Finding judge_ledger_fault(std::string what, bool is_damage, const std::string& 
     else if (is_damage && finding.what.contains(".log: "))
         finding.advice =
             "check the disk. If the other nodes of the cluster are running, start again with an "
-            "empty directory and `serve --join`; otherwise `keyledger recover --before-damage "
-            "--data " +
+            "empty directory and `serve --join`, as after a lost disk; otherwise `keyledger "
+            "recover --before-damage --data " +
             data + "` keeps everything before the damage, and lists what is lost";
     else if (is_damage)
         finding.advice =

@@ -34,12 +34,12 @@ std::optional<bool> JoinWatch::leads_to_other_ledger() const {
 PeriodicThread::Next JoinWatch::step() {
     // The node at `url` may become a member by joining this one.
     const bool is_alone = !is_one_of_several(log_);
-    const bool is_other = is_alone && leads_to_other_ledger().value_or(is_other_);
-    if (std::exchange(is_other_, is_other) != is_other) {
-        tell_(is_other);
-        if (is_other)
+    const std::optional<bool> is_other = is_alone ? leads_to_other_ledger() : false;
+    if (is_other && std::exchange(is_other_, is_other) != is_other) {
+        tell_(*is_other);
+        if (*is_other)
             logger_.error("join_leads_to_other_ledger url={} what=\"{}\"", url_, stray_node_advice);
-        else
+        else if (is_alone)
             logger_.info("join_leads_to_own_ledger");
     }
     return is_alone ? PeriodicThread::Next(join_asked_every) : std::nullopt;

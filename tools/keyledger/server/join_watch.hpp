@@ -32,7 +32,7 @@ private:
     const EventLog& log_;
     std::function<void(bool)> tell_;
     spdlog::logger& logger_;
-    bool is_other_ = false;
+    std::optional<bool> is_other_;  // as of the last answer
     PeriodicThread thread_{"join", Pace::patient};
 };
 
