@@ -15,6 +15,12 @@ namespace {
 
 constexpr std::chrono::milliseconds filter_catch_up_wait{1000};
 
+// A long name may be a token that was pasted in the wrong place, so it isn't repeated.
+Rejection unknown_name(Refusal refusal, const std::string& name) {
+    constexpr std::size_t shown_max = 31;
+    return Rejection{refusal, "", {name.size() <= shown_max ? name : "..."}};
+}
+
 class AskedFilters {
 public:
     AskedFilters(const AdminDoor& door, const Request& request, const Caller& caller,
@@ -97,13 +103,13 @@ private:
             return had;
         };
         if (const auto plan = word("plan"); plan && is_slug(*plan) && !workspace.plans.find(*plan))
-            return Rejection{Refusal::unknown_plan, "", {*plan}};
+            return unknown_name(Refusal::unknown_plan, *plan);
         const std::optional<std::string> environment = word("environment");
         const auto has_environment = [&](const WorkspaceDocument& document) {
             return find_environment(document, *environment) != nullptr;
         };
         if (environment && !ever(has_environment))
-            return Rejection{Refusal::unknown_environment, "", {*environment}};
+            return unknown_name(Refusal::unknown_environment, *environment);
         // Older ledgers lack some of the administrators' scopes in this catalogue.
         if (workspace.document.slug == system_slug) return {};
         for (const std::string& scope : query_.list("scope")) {
@@ -111,7 +117,7 @@ private:
                 return in_catalogue(document, scope);
             };
             if (is_scope(scope) && !ever(has_scope))
-                return Rejection{Refusal::scope_not_in_catalogue, "", {scope}};
+                return unknown_name(Refusal::scope_not_in_catalogue, scope);
         }
         return {};
     }

@@ -2,6 +2,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/characters.hpp"
+#include "ledger/base/unicode.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/scope.hpp"
 
@@ -112,6 +113,7 @@ QueryReader::QueryReader(std::string_view query, std::initializer_list<std::stri
             add_fault(*name, FieldProblem::malformed_escape);
         } else {
             parameters_.emplace_back(*name, *std::move(value));
+            if (equals == pair.size()) bare_.push_back(*name);
         }
     }
 }
@@ -125,7 +127,8 @@ const std::string* QueryReader::find(std::string_view name) const {
 std::optional<std::string> QueryReader::text(std::string_view name, std::size_t characters_max) {
     const std::string* value = find(name);
     if (!value) return std::nullopt;
-    if (value->empty())
+    // A blank owner would select the keys that have none.
+    if (value->empty() || (name == "owner" && tidied(*value).empty()))
         add_fault(name, FieldProblem::empty_text);
     else if (characters_in(*value) > characters_max) {
         add_fault(name, FieldProblem::too_long, {std::to_string(characters_max)});
@@ -156,7 +159,7 @@ std::optional<std::uint64_t> QueryReader::whole_number(std::string_view name, st
 std::optional<bool> QueryReader::boolean(std::string_view name) {
     const std::string* value = find(name);
     if (!value) return std::nullopt;
-    if (value->empty() || *value == "true") return true;
+    if (std::ranges::contains(bare_, name) || *value == "true") return true;
     if (*value == "false") return false;
     add_fault(name, FieldProblem::not_a_boolean);
     return std::nullopt;

@@ -51,7 +51,7 @@ public:
     std::optional<std::string> text(std::string_view name, std::size_t characters_max);
     std::optional<std::uint64_t> whole_number(std::string_view name, std::uint64_t least,
                                               std::uint64_t greatest);
-    // "true" or "false"; the name alone is true.
+    // "true" or "false"; the name alone is true, but an empty value is a fault.
     std::optional<bool> boolean(std::string_view name);
     // As parse_time reads it (ledger/base/moment.hpp).
     std::optional<Timestamp> time(std::string_view name, Timestamp now, TimeRole role);
@@ -88,6 +88,7 @@ private:
     const std::string* find(std::string_view name) const;
 
     std::vector<std::pair<std::string, std::string>> parameters_;
+    std::vector<std::string> bare_;  // names that came without '='
     FaultList faults_;
 };
 

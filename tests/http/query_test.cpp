@@ -115,14 +115,16 @@ TEST_CASE("a whole number is read within its range") {
 TEST_CASE("a truth is true, false, or the name alone") {
     QueryReader query("a&b=&c=true&d=false&e=yes&f=True", {"a", "b", "c", "d", "e", "f", "g"});
     CHECK(query.boolean("a") == true);
-    CHECK(query.boolean("b") == true);
     CHECK(query.boolean("c") == true);
     CHECK(query.boolean("d") == false);
     CHECK_FALSE(query.boolean("g"));
     CHECK(query.faults().empty());
     CHECK_FALSE(query.boolean("e"));
     CHECK_FALSE(query.boolean("f"));
-    CHECK(faults_of(query) == Faults{{"e", Problem::not_a_boolean}, {"f", Problem::not_a_boolean}});
+    CHECK_FALSE(query.boolean("b"));
+    CHECK(faults_of(query) == Faults{{"e", Problem::not_a_boolean},
+                                     {"f", Problem::not_a_boolean},
+                                     {"b", Problem::not_a_boolean}});
 }
 
 TEST_CASE("a time is absolute or relative to now, and its plus need not be escaped") {

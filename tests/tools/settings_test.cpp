@@ -140,12 +140,12 @@ TEST_CASE("a wrong value is refused even where a stronger source hides it") {
 }
 
 TEST_CASE("lists take commas in flags and variables, and a flag may stand more than once") {
-    const LoadedSettings loaded =
-        load({{"listen", {"127.0.0.1:1,127.0.0.1:2", "unix:/a"}}},
-             {{"KEYLEDGER_TRUSTED_NETWORKS", "10.0.0.0/8,::1"}, {"KEYLEDGER_TRUSTED_PROXIES", ""}});
+    const LoadedSettings loaded = load(
+        {{"listen", {"127.0.0.1:1,127.0.0.1:2", "unix:/a"}}},
+        {{"KEYLEDGER_TRUSTED_NETWORKS", "10.0.0.0/8, ::1"}, {"KEYLEDGER_TRUSTED_PROXIES", ""}});
     REQUIRE(loaded.problems == Texts{});
     CHECK(loaded.settings.listen.size() == 3);
-    const LoadedSettings dev = load({{"dev", {"true"}}, {"profile", {"hostreach", "a,b.json"}}});
+    const LoadedSettings dev = load({{"dev", {"true"}}, {"profile", {"hostreach", "a, b.json"}}});
     REQUIRE(dev.problems == Texts{});
     CHECK(dev.settings.profiles == Texts{"hostreach", "a", "b.json"});
     CHECK(load({{"profile", {"hostreach", ""}}}).problems.size() == 1);

@@ -26,7 +26,6 @@ RefusedSubject read_refused_subject(QueryReader& query) {
     };
     RefusedSubject subject{.key = read_id("key"), .account = read_id("account")};
     if (const auto owner = query.text("owner", characters_max)) subject.owner = tidied(*owner);
-    if (subject.owner == "") query.add_fault("owner", FieldProblem::empty_text);
     const auto named = std::ranges::count_if(std::array{"account", "owner", "key"},
                                              [&](const char* name) { return query.has(name); });
     if (named != 1) {

@@ -71,8 +71,6 @@ Result<void, ExitCode> check_usage_filters(Api& api) {
         const char *flag, *list, *problem;
     };
     constexpr Filter filters[] = {
-        {"environment",
-         "/keys?limit=1&environment=", "--environment: no key of the workspace has it"},
         {"account", "/accounts?ids=", "--account: the workspace has no such account"},
         {"key", "/keys?ids=", "--key: the workspace has no such key"},
     };
