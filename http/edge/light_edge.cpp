@@ -138,6 +138,9 @@ FeedHooks LightEdge::feed_hooks(bool replaces_run) {
         if (kind == FeedFailure::other) return;
         standing_.refusal = kind;
         ++standing_.refusals;
+        // A voter that lags may not know a new token yet, so every server gets its turn.
+        if (kind == FeedFailure::refused_token && ++token_refusals_ > process_.settings.urls.size())
+            standing_.is_shut_out = true;
         process_.on_change();
     };
     hooks.mismatch = [this] {
@@ -185,6 +188,10 @@ void LightEdge::tend() {
     if (awaits_copy_until_ && (!process_.feed_copy.is_cleaning() || now >= *awaits_copy_until_)) {
         awaits_copy_until_.reset();
         registrar_.proceed();
+    }
+    if (lease_.is_current()) {
+        token_refusals_ = 0;
+        standing_.is_shut_out = false;
     }
     process_.restrictions.store();
     process_.feed_copy.set_unwanted(lease_.is_current() &&

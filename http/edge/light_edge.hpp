@@ -63,8 +63,11 @@ struct EdgeStanding {
     // How often the token or the verifier key was wrong, and which of them it was last.
     std::atomic<std::size_t> refusals{0};
     std::atomic<FeedFailure> refusal{FeedFailure::other};
+    // The voters are there, but refuse its token, as after its group was deleted. No revocation can
+    // reach it any more, and that is no outage for `onStale` to bridge.
+    std::atomic<bool> is_shut_out{false};
 
-    bool may_check() const { return is_admitted && !has_mismatch; }
+    bool may_check() const { return is_admitted && !has_mismatch && !is_shut_out; }
 };
 
 class LightEdge {
@@ -122,6 +125,7 @@ private:
     EdgeStanding standing_;
     bool is_recorded_ = false, is_superseded_ = false, is_stopping_ = false;
     bool is_noted_ = false;
+    std::size_t token_refusals_ = 0;  // since it last had a lease
     std::chrono::steady_clock::time_point awaits_lease_until_{};
     std::optional<std::chrono::steady_clock::time_point> awaits_copy_until_;
     UpstreamClient upstream_;

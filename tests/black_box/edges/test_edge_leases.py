@@ -109,6 +109,16 @@ class Revocations(LeaseCase):
         self.assertLess(self.root.delete(f"/v1/edge-groups/{self.fleet.id}").status, 300)
         self.assertEqual(outcome(self.far, self.one_key), "stale")
 
+    def test_an_edge_whose_token_is_refused_bridges_no_outage(self):
+        self.begin(onStale="serve")
+        path = f"/v1/edge-groups/{self.fleet.id}"
+        token = self.expect(self.root.post(f"{path}:rotate", {"grace": "0s"}))["token"]
+        wait_for(self.far, self.one_key, "stale")
+        self.far.token_file.write_text(token)
+        wait_for(self.far, self.one_key, "valid")
+        self.expect(self.root.delete(path), 204)
+        wait_for(self.far, self.one_key, "stale")
+
     def test_taking_a_workspace_from_a_group_waits_out_its_leases(self):
         self.begin()
         change = {"workspaces": [self.workspace()]}
