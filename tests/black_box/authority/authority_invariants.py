@@ -26,6 +26,7 @@ from authority.authority_rules import (
 
 NO_MORE = "no credential gets more than its origin had"
 NO_LONGER = "no credential outlives its origin"
+BY_NO_ENDING = "ending something never gives anybody more access"
 IN_BOUNDS = "nobody reads or changes what is outside their bounds"
 NOT_STRONGER = "a weaker key never changes or ends a stronger one"
 WITHIN_LIMITS = "a customer's keys together never get more than their limits"
@@ -81,6 +82,7 @@ def violations(model, step):
     yield from ((NO_MORE, how) for how in identity_invariants.identity_change(model, step))
     yield from ((NO_MORE, how) for how in identity_invariants.reviewing(step))
     yield from ((NOT_STRONGER, how) for how in identity_invariants.blocks(model, step))
+    yield from ((BY_NO_ENDING, how) for how in identity_invariants.invitations(model, step))
     yield from ((NAMED, how) for how in identity_invariants.attribution(step))
     if step.is_sign_on:
         yield from ((NO_MORE, how) for how in identity_invariants.sign_on(model, step))
@@ -326,6 +328,8 @@ def change_by_customer(model, step, before, after):
         return  # it joins that account; what this allows is measured by spending
     if not all(model.is_within_portal(caller, key) for key in (before, after) if key):
         yield IN_BOUNDS, "a customer creates or changes a key outside the session's bounds"
+    if not after["revokedAt"] and not model.has_portals_scopes(caller, after):
+        yield NO_MORE, "a customer creates or changes a key with scopes that the session lacks"
     needed = set()
     if before is None or (has_ended(before, step.now) and not has_ended(after, step.now)):
         needed.add("create")

@@ -117,6 +117,7 @@ class Step:
 class Model:
     def __init__(self):
         self.inviters = {}  # by invitation
+        self.holds = {}  # by invitation: see identity_invariants.Hold
         self.suspenders = collections.defaultdict(set)  # their scopes, by person or invitation
         self.erased_blocks = {}  # the subject of each person who was erased while blocked
         self.keys, self.workspaces = {}, {}
@@ -209,14 +210,16 @@ class Model:
     def is_within_portal(self, caller, key):
         bounds = caller.bounds
         resources = [r and {"kind": r["kind"], "id": r["id"]} for r in bounds.get("resources", ())]
-        scopes = ["*"] if self.grants_all(key) else key["scopes"]
         return (
             (key["workspace"], key["owner"]) == caller.customer
             and not is_account(key)
             and key["environment"] in bounds.get("environments", [key["environment"]])
-            and covers(bounds.get("scopes", ["*"]), scopes)
             and (not resources or key["resource"] in resources)
         )
+
+    def has_portals_scopes(self, caller, key):
+        scopes = ["*"] if self.grants_all(key) else key["scopes"]
+        return covers(caller.bounds.get("scopes", ["*"]), scopes)
 
     def take(self, step, documents):
         """Takes in a step, with root's documents of the keys that its events name."""

@@ -141,10 +141,18 @@ class Walk:
                 self.choice.seed(f"{self.seed} {move}")
                 yield from self._move()
             yield from self._send_the_rest()
+            if self.focus is ON_PEOPLE:
+                yield from self._end_invitations()
             for steps in (9, 70, 140):  # past the end of every session
                 yield from self._move_clock(steps)
             yield from self._leave_unused()
             self.coverage.spending_checks += self.limits.checks
+
+    def _end_invitations(self):
+        self._replace_root()
+        lapsed = yield from self.identities.end_in_every_way()
+        yield from self._move_clock(1)
+        yield from self.identities.sign_in(**lapsed)
 
     def _start(self, stack):
         held = stack.enter_context(socket.socket())

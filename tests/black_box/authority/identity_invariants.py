@@ -1,5 +1,7 @@
 """The invariants of people, workloads and reviews. Each function yields how a step breaks one."""
 
+import dataclasses
+
 from authority.authority_rules import Power, covers, duration_seconds, has_ended, moment_of
 
 LEEWAY_SECONDS = 60  # on the times in a provider's token
@@ -18,6 +20,72 @@ def matches(rules, claims, wildcards=False):
 
 def is_person_of(key, claims):
     return key.get("origin") == "person" and (key["metadata"] or {}).get("subject") == claims["sub"]
+
+
+def power_of_rule(model, rule):
+    scopes = model.roles.get(rule.get("role")) or rule.get("scopes", ())
+    return Power(tuple(scopes), rule.get("workspace"))
+
+
+def role_of(key):
+    """Its scopes and workspace, without the restrictions that it has inherited."""
+    return Power(tuple(key["scopes"]), Power.of(key).workspace)
+
+
+@dataclasses.dataclass
+class Hold:
+    """An invitation, which keeps its person from stronger roles even after it has ended."""
+
+    key: dict  # its last document before any erasure
+    inviter_scopes: tuple
+
+    def concerns(self, subject, address):
+        own = self.key["metadata"].get("subject")
+        return own == subject if own else self.key["owner"] == address
+
+    def withholds(self, role):
+        is_stronger = self.key["suspendedAt"] or role.excess_over(role_of(self.key))
+        return is_stronger and covers(self.inviter_scopes, role.scopes)
+
+
+def invitations(model, step):
+    """No rule gives a person more than their invitation did, until they take a new one."""
+    claims = step.is_sign_on and model.vouched.get(step.request.body.get("code"))
+    for new in step.issued if claims else ():
+        person = model.keys[new.admin.key]
+        before = next((old for old, after in step.changes if after["id"] == person["id"]), person)
+        gains = not before or role_of(person).excess_over(role_of(before))
+        for key, hold in list(model.holds.items()):
+            if key == person["id"] or not hold.concerns(claims["sub"], claims["email"]):
+                continue
+            if person["metadata"].get("invited"):
+                del model.holds[key]
+            elif gains and has_ended(model.keys[key], step.now) and hold.withholds(role_of(person)):
+                yield "an ended invitation gives way to a stronger role"
+    for before, after in step.changes:
+        if not before and step.operation.id == "invitePerson":
+            model.holds[after["id"]] = Hold(after, step.power.scopes)
+        elif after["id"] in model.holds and after["metadata"]:
+            suspension = {"suspendedAt": before["suspendedAt"]} if after["revokedAt"] else {}
+            model.holds[after["id"]].key = after | suspension
+    if step.operation.id == "eraseOwner" and step.succeeded:
+        forget_erased_holds(model, step)
+
+
+def forget_erased_holds(model, step):
+    """An erasure keeps a hash only while some rule would give its person more than they have."""
+    rules = [power_of_rule(model, rule) for rule in (model.identity["sso"] or {}).get("roles", ())]
+    gone = set(step.answer.json.get("unblocks", ()))
+    for before, after in step.changes:
+        if not before or before.get("origin") != "person" or after["metadata"]:
+            continue
+        if not before["metadata"] or any(rule.excess_over(role_of(before)) for rule in rules):
+            continue
+        subject = before["metadata"].get("subject")
+        gone |= {
+            key for key, hold in model.holds.items() if hold.concerns(subject, before["owner"])
+        }
+    model.holds = {key: hold for key, hold in model.holds.items() if key not in gone}
 
 
 def sign_on(model, step):
@@ -62,8 +130,7 @@ def person_admitted(model, step, person, claims):
         given = Power.of(before)
     else:
         rule = next((rule for rule in sso["roles"] if matches(rule["claims"], claims)), {})
-        scopes = model.roles.get(rule.get("role")) or rule.get("scopes", ())
-        given = Power(tuple(scopes), rule.get("workspace"))
+        given = power_of_rule(model, rule)
     for part in Power.of(person).excess_over(given):
         yield f"a person exceeds their role or invitation in {part}"
     namesakes = [key for key in model.keys.values() if is_person_of(key, claims)]
@@ -84,8 +151,7 @@ def blocks(model, step):
             continue
         if event["type"] == "KeySuspended":
             model.suspenders[key["id"]].update(step.power.scopes)
-        withdraws = event["type"] == "KeyRevoked" and key["metadata"] == {"invited": True}
-        ends = withdraws or event["type"] == "KeyResumed"
+        ends = event["type"] == "KeyResumed"
         if ends and not covers(step.power.scopes, model.suspenders.pop(key["id"], ())):
             yield f"the {step.caller.kind} lifts a stronger caller's block"
 

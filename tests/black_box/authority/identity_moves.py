@@ -12,6 +12,28 @@ ROLES = [
     {"claims": {"groups": "reviewers"}, "role": "reviewer"},
     {"claims": {"groups": "keepers"}, "scopes": ["events:read", "reviews:write"]},
 ]
+# The ways to end an invitation, or its inviter: an operation, and its body for that key and token.
+ENDINGS = {
+    "revokeKey": lambda *_: {},
+    "suspendKey": lambda *_: {},
+    "offboardKey": lambda *_: {"customerKeys": "keep"},
+    "revokeKeys": lambda key, _: {"ids": [key["id"]]},
+    "eraseOwner": lambda key, _: {"owner": key["owner"], "keys": "revoke"},
+    "decideReview": lambda key, _: {
+        "items": [{"keyId": key["id"], "revision": key["revision"], "decision": "revoke"}]
+    },
+    "revokeTokens": lambda _, token: {"tokens": [token]},
+    "reportLeaks": lambda _, token: {"items": [{"token": token}]},
+    "revokeOwnToken": lambda _, token: {"token": token},
+}
+NEED_A_TOKEN = ("revokeTokens", "reportLeaks", "revokeOwnToken")
+# What ends: an open invitation, one that its person has taken, or the inviter's key.
+WAYS_TO_END = [
+    (target, operation)
+    for target in ("open", "taken", "inviter")
+    for operation in ENDINGS
+    if target == "inviter" or operation not in NEED_A_TOKEN
+]
 EXCHANGE = {
     "grant_type": "urn:ietf:params:oauth:grant-type:token-exchange",
     "subject_token_type": "urn:ietf:params:oauth:token-type:jwt",
@@ -31,7 +53,54 @@ class IdentityMoves:
         if not (works and len(sso["roles"]) == len(ROLES)) and self.choice.random() < 0.7:
             yield from self.configure()
         moves = (self.sign_in, self.exchange, self.log_in, self.review, self.administer, self.edit)
-        yield from self.choice.choices(moves, (5, 4, 2, 1, 4, 1))[0]()
+        yield from self.choice.choices((*moves, self.end_one), (5, 4, 2, 1, 4, 1, 1))[0]()
+
+    def end_one(self):
+        way = self.choice.choice(WAYS_TO_END)
+        yield from self.end_invitation(*way, self.walk.choose_caller())
+
+    def end_in_every_way(self):
+        """Leaves one more invitation to expire, and returns its person's claims."""
+        yield from self.configure()
+        for way in WAYS_TO_END:
+            yield from self.end_invitation(*way, self.walk.root)
+        guest = self.provider.person("lapsed", groups=["admins"])
+        body = {"email": guest["email"], "role": "auditor", "expiresAt": "+5m"}
+        yield from self.send(self.walk.root, "invitePerson", body)
+        return guest
+
+    def end_invitation(self, target, operation, caller):
+        """A member of the administrators' group is invited with less, and signs in afterwards."""
+        walk, name = self.walk, f"guest{len(self.walk.steps)}"
+        body = {"name": name, "owner": f"host of {name}", "environment": "admin", "scopes": ["*"]}
+        created = yield from self.send(walk.root, "createKey", body, workspace=SYSTEM)
+        guest = self.provider.person(name, groups=["admins"])
+        for inviter in created.issued:
+            body = {"email": guest["email"], "role": "auditor"}
+            invited = yield from self.send(inviter, "invitePerson", body)
+            if not invited.succeeded:
+                return
+            if target == "taken":
+                yield from self.sign_in(**guest)
+            key = self.model.keys[inviter.key if target == "inviter" else invited.answer.json["id"]]
+            yield from self.end(key, inviter.token, operation, caller)
+            yield from self.sign_in(**guest)
+
+    def end(self, key, token, operation, caller):
+        body, path = ENDINGS[operation](key, token), {"id": key["id"], "workspace": SYSTEM}
+        if operation != "decideReview":
+            yield from self.send(caller, operation, body, **path)
+            if operation == "suspendKey" and key["origin"] == "person":
+                yield from self.send(self.walk.choose_caller(), "revokeKey", {}, **path)
+            return
+        terms = {"name": "review", "workspace": SYSTEM, "dueAt": "+1h"}
+        opened = yield from self.send(self.walk.root, "openReview", terms)
+        if not opened.succeeded:
+            return
+        chief = self.provider.person(f"chief{opened.number}", groups=["admins"])
+        for session in (yield from self.sign_in(**chief)):
+            yield from self.send(session, operation, body, id=opened.answer.json["id"])
+        yield from self.send(self.walk.root, "cancelReview", {}, id=opened.answer.json["id"])
 
     def send(self, caller, operation, body, **path):
         """Returns the step."""
