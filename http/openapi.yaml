@@ -2299,8 +2299,9 @@ paths:
       description: |
         Needs no authentication: whoever has a token can end it. If it is the current one of its key, the key is
         revoked. If it was replaced and is still within its grace period, only the token ends. At most 8 KiB.
-        Keys with `allowedOrigins` are public by design, and can't be revoked this way. The response is 404 if
-        the setting `leaks.self_revocation` is off.
+        Keys with `allowedOrigins` are public by design, and can't be revoked this way. A key with `allowedIps` can be
+        revoked only from those addresses. No other denial prevents it. The response is 404 if the
+        setting `leaks.self_revocation` is off.
       security: []
       requestBody:
         required: true
@@ -2842,8 +2843,6 @@ paths:
         rotated, and deletes webhooks whose secret they saw or whose URL they set. Edits of the identity document,
         added nodes, widened or resumed administrators, and people who came in by their sign-on rules are only listed
         for review. `endWidened` ends those administrators too, and `endRules` removes those rules.
-
-        A suspended invitation stays suspended, because revoking it would lift its block.
       parameters:
         - name: preview
           in: query
@@ -4931,16 +4930,17 @@ paths:
         invitation is revoked when its inviter is suspended or revoked.
 
         To resume or invite a blocked person, you need all scopes of whoever suspended or revoked them. If your access
-        came from that person, you can resume, invite or erase them only if you blocked them yourself. Revoking a
-        suspended invitation lifts its block, even after it has expired, and so needs the same authority as resuming
-        it. Neither expiry nor erasure ends a block. After an erasure, a weaker caller's invitation admits nobody.
+        came from that person, you can resume, invite or erase them only if you blocked them yourself. No expiry,
+        revocation or erasure ends a block, not even that of a suspended invitation.
+        After an erasure, a weaker caller's invitation admits nobody.
 
         Revoking a revoked person doesn't add your authority to their block. To add it, invite them and suspend that
         invitation, which blocks only that address.
 
-        An expired invitation that gave less than the rules would give blocks its person. To revoke or replace it, you
-        need the scopes of the rule that matches them. If an open invitation outranks a rule that gives more, you need
-        that rule's scopes to revoke it (403 `would_widen`), and then get the warning `rule_takes_over`.
+        However an invitation ends, its person is refused a rule's role that gives more, until they take a new
+        invitation. Both invitations count only if their inviter had that role's scopes. The same holds while the
+        provider hasn't verified the address. It also refuses the promotion of somebody who came in by a weaker rule:
+        revoke that person, and invite them. Whoever has the stronger role already keeps it.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -10950,7 +10950,9 @@ components:
             enum: [create, rotate, revoke, origins, caps]
         scopes:
           type: [array, 'null']
-          description: The scopes that the customer can give their keys. If you omit it, the session sets no limit.
+          description: |
+            The scopes that the customer can give their keys. If you omit it, the session sets no limit. They also see
+            their keys with other scopes, and can revoke those, but not rotate or change them.
           minItems: 1
           maxItems: 100
           items:
@@ -16576,9 +16578,9 @@ components:
           type: [boolean, 'null']
           description: |
             Also revoke the admin keys, people and workloads that they widened or resumed. A widened invitation is
-            suspended instead, and so are the open invitations of those who are revoked, because revoking these
-            invitations could let the sign-on rules give more. It can't be combined with `force`. It ends only those who
-            still have the added access, so take that away first to keep one. Whatever they created stays.
+            suspended instead, and so are the open invitations of those who are revoked. It can't be combined with
+            `force`. It ends only those who still have the added access,
+            so take that away first to keep one. Whatever they created stays.
         endRules:
           type: [boolean, 'null']
           description: |
@@ -16692,7 +16694,7 @@ components:
           description: |
             The sign-on rule stays, because its removal could give somebody more access. For example, a rule that
             makes contractors auditors may precede one that makes all engineers administrators. Or an invitation that
-            the rule outranks could start to apply, or an expired one could stop blocking its person.
+            the rule outranks could start to apply, or an ended one could stop blocking its person.
     DescendantPage:
       type: object
       required: [items, nextCursor]
@@ -17605,7 +17607,7 @@ components:
             $ref: '#/components/schemas/KeyId'
         keptBlocks:
           type: array
-          description: Only in the response to a POST. The new records that keep erased people blocked by a keyed hash.
+          description: Only in the response to a POST. The new records that hold erased people back by a keyed hash.
           items:
             $ref: '#/components/schemas/KeyId'
         remainingCount:
@@ -18226,7 +18228,7 @@ components:
                  too_many_edges, edge_not_found, edge_not_silent, edge_too_old, edge_run_ended, edge_refused,
                  is_identity, person_exists, not_a_workload, not_an_admin_key, unknown_issuer, audience_reserved,
                  no_role, groups_overage, person_blocked, workload_blocked, claim_mismatch, too_many_exchanges,
-                 blocked_by_stronger, would_widen, caller_descends, ends_caller, not_an_administrator,
+                 blocked_by_stronger, caller_descends, ends_caller, not_an_administrator,
                  webhook_name_taken, plan_not_found, plan_exists, plan_in_use, too_many_plans, unknown_plan,
                  unknown_meter, meter_in_use, name_reserved, too_many_limits, wrong_limit_kind, limit_incomplete,
                  limit_never_applies, overage_misplaced, cap_too_high, plan_for_customers, plan_has_keys,
@@ -18249,7 +18251,7 @@ components:
                 type: string
                 description: |
                   One of `limit_raised`, `exception_kept`, `limit_removed`, `period_differs`, `meter_removed`,
-                  `quota_ignored`, `overage_unreachable` and `rule_takes_over`. Later versions may add more.
+                  `quota_ignored` and `overage_unreachable`. Later versions may add more.
               arguments:
                 type: array
                 description: The names and numbers that `detail` mentions, in that order.

@@ -103,7 +103,7 @@ bool readmits(const LedgerView& state, const KeyState& invitation, const KeyStat
            (is_same_author(inviter, blocker) || !is_descendant(state, &invitation, person));
 }
 
-// Whether the invitation keeps its person from the role when they can't take the invitation.
+// Whether the invitation keeps its person from the role, once they can't take it or it has ended.
 bool withholds_role(const LedgerView& state, const KeyState& invitation, const RoleRule* role) {
     return gives_more(role, invitation) && overrides_role(state, invitation, role);
 }
@@ -143,6 +143,24 @@ std::vector<KeyState> invitations_for(const Circumstances& given, const SignInPe
         found.push_back(invitation);
     }
     return found;
+}
+
+// A new issuer or subject claim makes everybody a newcomer, and only their address leads to who
+// they were. Returns the newest such person, if they were blocked or invited with less than the
+// role.
+std::optional<KeyState> former_person(const LedgerView& state, const SsoSettings& sso,
+                                      const std::string& address, const RoleRule* role) {
+    if (address.empty()) return {};
+    std::optional<KeyState> newest;
+    state.each_key_of_owner(system_slug, address, [&](const KeyState& key) {
+        if (key.origin != Origin::person || is_unclaimed_invitation(key)) return;
+        if (key.settings.metadata.empty() || is_of_provider(key, sso)) return;
+        if (!newest || newest->created_seq < key.created_seq) newest = key;
+    });
+    const bool holds_back =
+        newest &&
+        (is_blocked(*newest) || (is_invited(*newest) && withholds_role(state, *newest, role)));
+    return holds_back ? newest : std::nullopt;
 }
 
 // The ended invitation that keeps somebody who came in by a weaker rule from this one, or else that
@@ -215,10 +233,12 @@ std::optional<KeyState> known_person(const Circumstances& given, const SsoSettin
     const RoleRule* role = command.role ? &sso.roles.at(*command.role) : nullptr;
     std::optional<KeyState> living;
     std::vector<KeyState> barred;
+    bool is_newcomer = true;
     const auto sort_in = [&](const KeyState& person) {
+        is_newcomer = false;
         if (!has_ended(person, given.now))
             living = person;
-        else if (is_blocked(person) || gives_more(role, person))
+        else if (is_blocked(person) || withholds_role(given.state, person, role))
             barred.push_back(person);
     };
     for (const bool invited : {false, true})
@@ -226,10 +246,14 @@ std::optional<KeyState> known_person(const Circumstances& given, const SsoSettin
     if (living && (is_invited(*living) || !gives_more(role, *living))) return living;
     const std::string metadata = person_metadata(sso, command.subject, false);
     for (const KeyState& person : erased_people(given.state, metadata))
-        if (is_blocked(person) || gives_more(role, person)) barred.push_back(person);
+        if (is_blocked(person) || withholds_role(given.state, person, role))
+            barred.push_back(person);
     if (living)
         return barred.empty() ? promoted_person(given, command, *living, role)
                               : *given.state.key(barred.front().id);
+    if (is_newcomer)
+        if (auto former = former_person(given.state, sso, command.email, role))
+            barred.push_back(*std::move(former));
     for (const KeyState& invitation : invitations_for(given, command, role, barred)) {
         const auto is_readmitted = [&](const KeyState& person) {
             return readmits(given.state, invitation, person);
@@ -238,7 +262,10 @@ std::optional<KeyState> known_person(const Circumstances& given, const SsoSettin
                            : std::ranges::all_of(barred, is_readmitted))
             return invitation;
     }
-    return barred.empty() ? std::nullopt : std::optional(*given.state.key(barred.front().id));
+    if (barred.empty()) return {};
+    KeyState refused = *given.state.key(barred.front().id);
+    refused.revoked_at = given.now;  // a former person may still be active
+    return refused;
 }
 
 bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& sso,

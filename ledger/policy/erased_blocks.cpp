@@ -69,7 +69,7 @@ bool may_keep_out(const KeyState& person, const IdentityDocument& identity) {
 // Whether the person's earlier records have nothing left to hold back.
 bool is_readmitted(const KeyState& person, const IdentityDocument& identity, Timestamp now) {
     return !is_unclaimed_invitation(person) && status_of(person, now) == KeyStatus::active &&
-           (is_invited(person) || !has_stronger_rule(person, identity));
+           !has_stronger_rule(person, identity);
 }
 
 bool has_come_back_as(const KeyState& blocked, const KeyState& active) {

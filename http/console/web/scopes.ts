@@ -16,7 +16,7 @@ export function offeredScopes(
   return [...scopes, ...[...others].map((name) => ({ name }))];
 }
 
-const covers = (granted: string[], wanted: string): boolean =>
+export const covers = (granted: string[], wanted: string): boolean =>
   ['*', wanted, wanted.replace(/:.*/, ':*')].some((one) => granted.includes(one));
 
 // The most that a key can do if it is bound to a resource of this kind.

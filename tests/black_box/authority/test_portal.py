@@ -205,10 +205,27 @@ class Portal(LedgerCase):
             with self.subTest(wrong):
                 document = self.problem(self.create(customer, home, **(good | wrong)), 403)
                 self.assertEqual([e["pointer"] for e in document["errors"]], [pointer], document)
-        # Nor does it touch a key that it could not have made.
-        wide = self.key(home, owner="customer-42", scopes=["a:w"], resource=agent)
-        for verb in ("rotate", "revoke"):
-            self.problem(customer.post(f"/portal/{home}/v1/keys/{wide.id}:{verb}", {}), 403)
+
+    def test_a_key_with_other_scopes_is_listed_and_revoked_but_gives_no_token(self):
+        home = self.workspace(emptyScopes="all", portal={"maxGrace": "1h"})
+        origins = {"allowedOrigins": ["https://a.example.com"]}
+        rights = ["create", "rotate", "origins"]
+        keeper, _ = self.session(home, scopes=["a:r"], rights=rights)
+        customer, _ = self.session(home, scopes=["a:r"], rights=[*rights, "revoke"])
+        for scopes in (["a:w"], ["a:r", "a:w"], ["a:*"], []):
+            key = self.key(home, owner="customer-42", scopes=scopes, **origins)
+            path = f"/portal/{home}/v1/keys/{key.id}"
+            self.assertIn(key.id, [one["id"] for one in self.keys_of(customer, home)])
+            self.expect(customer.get(f"{path}/usage"))
+            for answer in (
+                customer.post(f"{path}:rotate", {}),
+                customer.patch(path, {"allowedOrigins": ["https://b.example.com"]}),
+                keeper.post(f"{path}:revoke", {}),
+            ):
+                self.problem(answer, 403)
+            self.assertEqual(self.document(key.id)["revision"], 1)
+            self.expect(customer.post(f"{path}:revoke", {}))
+            self.assertEqual(self.code(key.token), "revoked")
 
     def test_rights(self):
         home = self.workspace()
@@ -254,6 +271,7 @@ class Portal(LedgerCase):
                 "environments": ["live", "test"],
                 "scopes": [{"name": "a:r", "description": "Read"}],
                 "fullAccess": False,
+                "scopesMax": ["a:r"],
                 "resources": [agent, None],
                 "keysMax": 2,
                 "locale": "es",

@@ -215,13 +215,12 @@ class NoBetterTerms(PortalCase):
 
 
 class Bounds(PortalCase):
-    def test_a_session_sees_only_keys_within_its_bounds(self):
+    def test_a_session_sees_only_keys_of_its_environments_and_resources(self):
         agent = {"kind": "agent", "id": "agent_1"}
-        inside = {"environment": "test", "scopes": ["a:r"], "resource": agent}
+        inside = {"environment": "test", "scopes": ["a:w"], "resource": agent}
         visible = self.owned(**inside)
         outside = [
-            self.owned(**inside | other)
-            for other in ({"environment": "live"}, {"scopes": ["a:w"]}, {"resource": None})
+            self.owned(**inside | other) for other in ({"environment": "live"}, {"resource": None})
         ]
         customer = Customer(
             self, self.home, environments=["test"], scopes=["a:r"], resources=[agent]

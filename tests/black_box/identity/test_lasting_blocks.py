@@ -1,6 +1,8 @@
 """A block outlasts revocation, expiry and erasure, until the blocker's authority lifts it."""
 
-from harness.cases import MovedClockCase
+from collections.abc import Callable
+
+from harness.cases import MovedClockCase, numbers
 from harness.client import Client
 from harness.program import Server, eventually
 from retention.erased_data import files_with
@@ -25,12 +27,12 @@ class BlockCase(PeopleCase):
         self.assertIn(answer.status, (200, 202), answer)
         return answer.json
 
-    def assert_only_root_readmits(self) -> None:
+    def assert_only_root_readmits(self, **fields: str) -> None:
         self.assert_blocked()
         weak = self.expect(self.invite(self.support()), 201)["id"]
         self.assert_blocked()
         self.act(weak, "revoke")
-        self.expect(self.invite(), 201)
+        self.expect(self.invite(**fields), 201)
         self.expect(self.try_sign_in(), 201)
 
 
@@ -39,82 +41,122 @@ class Invitations(MovedClockCase, BlockCase):
         super().setUp()
         self.provider.now = self.clock.now
 
-    def test_no_kind_of_revocation_by_support_lifts_roots_suspension(self) -> None:
-        self.configure(roles=[*ROLES, {"claims": {"groups": "audit"}, "role": "reviewer"}])
+    def newcomer(self) -> None:
+        self.login = f"user{next(numbers)}x"
+        self.email = f"{self.login}@example.com"
+
+    def ways_to_end(self) -> dict[str, Callable[[str], object]]:
+        """What support can do to the invitation with this ID."""
+        roles = [*ROLES, {"claims": {"groups": "audit"}, "scopes": [*SUPPORT, "reviews:write"]}]
+        self.configure(roles=roles)
         weak, _ = self.sign_in(sub="reviewer", email=None, groups=["audit"])
-        key = self.suspended_invitation()
-        terms = {"name": "all", "workspace": "system", "dueAt": "+1h"}
-        review = self.expect(self.root.post("/v1/reviews", terms), 201)["id"]
-        item = {"keyId": key, "revision": 2, "decision": "revoke"}
-        for path, body in (
-            (f"/v1/keys/{key}:revoke", {"force": True}),
-            (f"{ADMIN_KEYS}:revoke", {"ids": [key]}),
-            (f"{ADMIN_KEYS}:revoke", {"owner": self.email}),
-            (f"/v1/reviews/{review}:decide", {"items": [item]}),
-        ):
-            self.refused(weak.post(path, body), 403, "blocked_by_stronger")
+        eraser = self.support("cluster:write")
+
+        def post(path: str, **body: object) -> dict:
+            return self.expect(weak.post(path, body))
+
+        def review(key: str) -> None:
+            terms = {"name": "all", "workspace": "system", "dueAt": "+1h"}
+            opened = self.expect(self.root.post("/v1/reviews", terms), 201)["id"]
+            item = {"keyId": key, "revision": self.document(key)["revision"], "decision": "revoke"}
+            post(f"/v1/reviews/{opened}:decide", items=[item])
+
+        return {
+            "revoke": lambda key: post(f"/v1/keys/{key}:revoke"),
+            "by ID": lambda key: post(f"{ADMIN_KEYS}:revoke", ids=[key]),
+            "by owner": lambda _: post(f"{ADMIN_KEYS}:revoke", owner=self.email),
+            "offboard": lambda key: post(f"/v1/keys/{key}:offboard", customerKeys="keep"),
+            "review": review,
+            "erase": lambda _: self.erase(eraser),
+        }
+
+    def test_however_an_invitation_ends_only_a_strong_inviter_lets_its_person_in(self) -> None:
+        for way, end in self.ways_to_end().items():
+            with self.subTest(way):
+                self.newcomer()
+                end(self.expect(self.invite(), 201)["id"])
+                self.assert_only_root_readmits()
+
+    def test_however_a_suspended_invitation_ends_it_stays_a_block(self) -> None:
+        for way, end in self.ways_to_end().items():
+            with self.subTest(way):
+                self.newcomer()
+                end(self.suspended_invitation(role="support"))
+                self.assert_blocked(groups=["support"])
+                self.invite(self.support())
+                self.assert_blocked(groups=["support"])
+
+    def test_a_suspended_invitation_is_neither_edited_nor_replaced_by_support(self) -> None:
+        weak, key = self.support(), self.suspended_invitation()
         for patch in ({"owner": "other"}, {"metadata": None}, {"expiresAt": "+1m"}):
             self.refused(weak.patch(f"/v1/keys/{key}", patch), 409, "is_identity")
-        self.assert_blocked()
         self.act(key, "revoke")
+        self.refused(self.invite(weak), 403, "blocked_by_stronger")
+        self.expect(self.invite(), 201)
         self.expect(self.try_sign_in(), 201)
 
-    def test_an_offboarding_keeps_a_suspension_and_adds_to_it(self) -> None:
-        support, key = self.support(), self.expect(self.invite(), 201)["id"]
-        self.expect(support.post(f"/v1/keys/{key}:suspend", {}))
-        for caller in (self.root, support):
-            self.expect(caller.post(f"/v1/keys/{key}:offboard", {"customerKeys": "keep"}))
-            self.assertEqual(self.document(key)["status"], "suspended")
-            self.assert_blocked()
-        self.refused(support.post(f"/v1/keys/{key}:resume", {}), 403, "blocked_by_stronger")
+    def test_an_invitation_whose_inviter_ends_gives_way_to_no_stronger_role(self) -> None:
+        for action, body in (
+            ("suspend", {}),
+            ("revoke", {}),
+            ("offboard", {"customerKeys": "keep"}),
+        ):
+            with self.subTest(action):
+                self.newcomer()
+                inviter = self.admin(["*"])
+                self.expect(self.invite(self.server.client(inviter.token)), 201)
+                self.act(inviter.id, action, body)
+                self.assert_only_root_readmits()
 
-    def test_withdrawing_an_open_invitation_leaves_neither_a_block_nor_a_hash(self) -> None:
-        key = self.expect(self.invite(), 201)["id"]
-        answer = self.root.post(f"/v1/keys/{key}:revoke", {})
-        self.assertRegex(answer.header("X-Keyledger-Warning"), f"^rule_takes_over: .*{key}")
+    def test_an_ended_invitation_refuses_a_promotion_but_no_role_that_gives_as_much(self) -> None:
+        self.act(self.expect(self.invite(role="support"), 201)["id"], "revoke")
+        _, person = self.sign_in(groups=["support"])
+        for claims in ({}, {"email": None}, {"email": f"other{self.email}"}):
+            self.assert_blocked(**claims)
+        self.assertEqual(self.sign_in(groups=["support"])[1], person)
+        self.erase()
+        self.assert_only_root_readmits()
+
+    def test_an_invitation_that_cant_be_taken_gives_way_to_no_stronger_role(self) -> None:
+        self.expect(self.invite(), 201)
+        self.assert_blocked(email_verified=False)
+        self.assertNotIn("*", self.expect(self.try_sign_in(), 201)["scopes"])
+
+    def test_supports_ended_invitation_locks_out_no_administrator(self) -> None:
+        for actions in (["revoke"], ["suspend", "revoke"]):
+            self.newcomer()
+            support = self.support()
+            key = self.expect(self.invite(support), 201)["id"]
+            for action in actions:
+                caller = support if action == "suspend" else self.root
+                self.expect(caller.post(f"/v1/keys/{key}:{action}", {}))
+            self.assertEqual(self.expect(self.try_sign_in(), 201)["scopes"], ["*"])
+
+    def test_an_invitation_that_holds_no_rule_back_leaves_neither_a_block_nor_a_hash(self) -> None:
+        self.act(self.expect(self.invite(role="administrator"), 201)["id"], "revoke")
         self.assertNotIn("keptBlocks", self.erase())
         self.assertEqual(self.expect(self.try_sign_in(), 201)["scopes"], ["*"])
 
-    def test_support_cannot_revoke_an_invitation_that_holds_a_stronger_rule_back(self) -> None:
-        support, key = self.support(), self.expect(self.invite(), 201)["id"]
-        for is_suspended in (False, True):
-            for path, body in (
-                (f"/v1/keys/{key}:revoke", {"force": True}),
-                (f"{ADMIN_KEYS}:revoke", {"owner": self.email}),
-            ):
-                answer = support.post(path, body)
-                self.refused(answer, 403, "would_widen")
-                self.assertIn("Suspend the invitation", answer.json["detail"], is_suspended)
-            self.expect(support.post(f"/v1/keys/{key}:suspend", {}))
-        self.assert_blocked()
-        self.expect(support.post(f"/v1/keys/{key}:resume", {}))
-        self.assertNotIn("*", self.expect(self.try_sign_in(), 201)["scopes"])
-
-    def test_an_offboarding_and_an_erasure_still_end_such_an_invitation(self) -> None:
-        support, key = self.support("cluster:write"), self.expect(self.invite(), 201)["id"]
-        self.expect(support.post(f"/v1/keys/{key}:offboard", {"customerKeys": "keep"}))
+    def test_another_subject_claim_lifts_no_block_and_no_invitation(self) -> None:
         self.expect(self.invite(), 201)
-        self.assertNotIn("keptBlocks", self.erase(support, owner=self.email, keys="revoke"))
-        self.expect(self.try_sign_in(), 201)
-
-    def test_ending_an_inviter_warns_of_the_rule_that_takes_over(self) -> None:
-        inviter = self.admin(["*"])
-        key = self.expect(self.invite(self.server.client(inviter.token)), 201)["id"]
-        answer = self.root.post(f"/v1/keys/{inviter.id}:suspend", {})
-        self.assertRegex(answer.header("X-Keyledger-Warning"), f"^rule_takes_over: .*{key}")
-
-    def test_an_invitation_that_holds_no_rule_back_is_revoked_without_a_warning(self) -> None:
-        key = self.expect(self.invite(role="administrator"), 201)["id"]
-        answer = self.root.post(f"/v1/keys/{key}:revoke", {})
-        self.expect(answer)
-        self.assertIsNone(answer.header("X-Keyledger-Warning"))
+        self.sign_in()
+        others = {name: {"sub": name, "email": f"{name}{self.email}"} for name in ("out", "in")}
+        self.act(self.sign_in(**others["out"])[1], "revoke")
+        self.sign_in(**others["in"])
+        self.configure(subjectClaim="oid")
+        self.assert_blocked(oid="1")
+        self.assert_blocked(oid="2", **others["out"])
+        self.expect(self.try_sign_in(oid="3", **others["in"]), 201)
+        self.expect(self.invite(), 201)
+        self.assertNotIn("*", self.expect(self.try_sign_in(oid="1"), 201)["scopes"])
 
     def test_a_suspended_invitation_adds_root_to_supports_revocation(self) -> None:
         support, (_, person) = self.support(), self.sign_in(groups=["support"])
         self.expect(support.post(f"/v1/keys/{person}:revoke", {}))
         key = self.suspended_invitation()
         self.refused(self.invite(support), 409, "person_exists")
-        self.refused(support.post(f"/v1/keys/{key}:revoke", {}), 403, "blocked_by_stronger")
+        self.expect(support.post(f"/v1/keys/{key}:revoke", {}))
+        self.refused(self.invite(support), 403, "blocked_by_stronger")
         self.assert_blocked(groups=["support"])
 
     def test_support_revokes_what_it_suspended_itself(self) -> None:
@@ -139,6 +181,12 @@ class Invitations(MovedClockCase, BlockCase):
         self.expect(self.invite(), 201)
         self.expect(self.try_sign_in(), 201)
 
+    def test_supports_taken_invitation_locks_out_no_later_administrator(self) -> None:
+        self.expect(self.invite(self.support(), expiresAt="+1h"), 201)
+        self.sign_in(groups=[])
+        self.clock.move(7200)
+        self.assertEqual(self.expect(self.try_sign_in(), 201)["scopes"], ["*"])
+
     def test_tidying_away_an_expired_one_gives_no_stronger_role(self) -> None:
         other = f"a{self.email}"
         key, second = (
@@ -152,7 +200,7 @@ class Invitations(MovedClockCase, BlockCase):
         self.clock.move(7200)
         self.assert_only_root_readmits()
         self.act(second, "revoke")
-        self.expect(self.try_sign_in(sub="second", email=other), 201)
+        self.assert_blocked(sub="second", email=other)
 
 
 class Erasures(BlockCase):
@@ -169,11 +217,23 @@ class Erasures(BlockCase):
             self.assertFalse(files_with(self.server.data, [self.login]))
         self.crash()
         self.assert_blocked(email=f"renamed{self.email}")
-        self.assert_only_root_readmits()
+        self.assert_only_root_readmits(role="administrator")
 
         self.assertNotIn("keptBlocks", self.erase())
         self.assertIsNone(self.document(record)["metadata"])
         self.expect(self.try_sign_in(), 201)
+
+    def test_an_erased_contractor_comes_back_with_no_stronger_role(self) -> None:
+        self.expect(self.invite(role="support"), 201)
+        self.sign_in()
+        eraser = self.support("cluster:write")
+        (record,) = self.erase(eraser)["keptBlocks"]
+        self.refused(eraser.post("/v1/erasures", {"owner": record}), 403, "blocked_by_stronger")
+        self.assert_blocked()
+        self.expect(self.try_sign_in(groups=["support"]), 201)
+        self.assert_blocked()
+        self.erase(eraser)
+        self.assert_blocked()
 
     def test_a_suspended_invitation_stays_in_force(self) -> None:
         self.suspended_invitation()
@@ -204,7 +264,7 @@ class Erasures(BlockCase):
 
     def test_somebody_who_was_readmitted_leaves_no_hash(self) -> None:
         self.act(self.sign_in()[1], "revoke")
-        self.expect(self.invite(), 201)
+        self.expect(self.invite(role="administrator"), 201)
         self.sign_in()
         self.assertNotIn("keptBlocks", self.erase())
         self.expect(self.try_sign_in(), 201)

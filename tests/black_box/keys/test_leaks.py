@@ -204,6 +204,33 @@ class Holders(LeakCase):
         self.assertEqual(self.code(key.token), "revoked")
         self.assertIn("RFC 7009", self.reason(key))
 
+    def test_only_a_caller_whom_allowed_ips_admits_can_revoke(self):
+        key = self.key(self.home, allowedIps=["127.0.0.2", "192.0.2.7"])
+        current = self.act(key.id, "rotate", {"grace": "1h"})["token"]
+        for token in (key.token, current, f"Bearer {current}"):
+            refused = self.expect(revoke(self.anonymous, token), 400)
+            self.assertEqual(refused["error"], "unsupported_token_type")
+        self.assertEqual(self.document(key.id)["revision"], 2)
+        self.expect(revoke(self.server.client(source="127.0.0.2"), key.token))
+        self.assertEqual(self.code(key.token), "revoked")
+        for address, status in (("192.0.2.7, 192.0.2.8", 400), ("bad", 400), ("192.0.2.7", 200)):
+            headers, form = {"X-Forwarded-For": address}, f"token={current}".encode()
+            answer = self.anonymous.post("/v1/revoke", form, headers=headers, content_type=FORM)
+            self.expect(answer, status)
+        self.assertEqual(self.code(current), "revoked")
+        self.expect(revoke(self.anonymous, current))
+
+    def test_no_other_denial_prevents_revoking(self):
+        suspended = self.key(self.home, allowedIps=["127.0.0.1"])
+        self.act(suspended.id, "suspend")
+        for key in (
+            suspended,
+            self.key(self.home, notBefore="+1h"),
+            self.key(self.home, resource={"kind": "agent", "id": "7"}),
+        ):
+            self.expect(revoke(self.anonymous, key.token))
+            self.assertEqual(self.code(key.token), "revoked")
+
     def test_unknown_and_replaced_tokens(self):
         key = self.key(self.home)
         current = self.act(key.id, "rotate", {"grace": "1h"})["token"]

@@ -113,6 +113,17 @@ TEST_CASE("a key stays within what the session allows") {
     CHECK(succeeds(ledger.when(asked_for(bounds, RevokeKey{key_id(6)}))));
 }
 
+TEST_CASE("a session revokes a key with other scopes than its own, but doesn't change it") {
+    CreateKey wide = mine(7);
+    wide.scopes = {"leads:*"};
+    Given ledger = given(made(document("acme")), made(wide));
+    OwnerBounds bounds = customer();
+    bounds.scopes = {"leads:read"};
+    ledger.when(asked_for(bounds, RetireSecrets{key_id(7)}))
+        .then(Rejection{Refusal::beyond_authority, "", {"leads:*"}});
+    CHECK(succeeds(ledger.when(asked_for(bounds, RevokeKey{key_id(7)}))));
+}
+
 TEST_CASE("an owner has no more keys than the session allows, revoked and expired ones aside") {
     CreateKey brief = mine(8);
     brief.settings.expires_at = noon + 1h;

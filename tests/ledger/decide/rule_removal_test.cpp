@@ -43,4 +43,11 @@ TEST_CASE("a sign-on rule stays while an expired invitation blocks only because 
     CHECK_FALSE(first_rule_goes({rule_giving("*"), rule_giving("keys:read")}, {expired}));
 }
 
+TEST_CASE("a sign-on rule stays while a revoked invitation blocks only because of it") {
+    KeyState revoked = invitation_giving("keys:read");
+    revoked.revoked_at = rules_removed_at;
+    CHECK(first_rule_goes({rule_giving("*"), rule_giving("keys:*")}, {revoked}));
+    CHECK_FALSE(first_rule_goes({rule_giving("*"), rule_giving("keys:read")}, {revoked}));
+}
+
 }}  // namespace keyledger

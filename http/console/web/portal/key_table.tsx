@@ -11,7 +11,7 @@ import type { Key, KeyAndToken } from '../types';
 import { Deadline, type Cap } from './meter';
 import { overlapEnd } from './overlap';
 import { QuotaFacts } from './quota';
-import { isFree, type Session } from './session';
+import { isChangeable, isFree, type Session } from './session';
 import { exact, fill, nameOf, relative, text } from './text';
 import { UsageChart } from './usage';
 
@@ -115,11 +115,12 @@ function Actions({ of, session, start }: ActionProperties): ReactElement {
       {label}
     </button>
   );
-  const isWidget = of.allowedOrigins && !hasEnded;
+  const mayChange = !hasEnded && isChangeable(of, session);
+  const isWidget = of.allowedOrigins && mayChange;
   return (
     <>
       {rights.includes('origins') && isWidget && button('origins', text.origins.edit)}
-      {rights.includes('rotate') && !hasEnded && button('renew', text.labels.rotate)}
+      {rights.includes('rotate') && mayChange && button('renew', text.labels.rotate)}
       {rights.includes('revoke') && of.status !== 'revoked' && button('revoke', text.labels.revoke)}
     </>
   );
@@ -131,7 +132,7 @@ function Overlap({ of, session, start }: ActionProperties): ReactElement | null 
   return (
     <p className="under muted small">
       <span>{fill(text.overlap.until, { time: <Deadline at={until} /> })}</span>
-      {session.rights.includes('rotate') && (
+      {session.rights.includes('rotate') && isChangeable(of, session) && (
         <button type="button" className="link" onClick={() => start({ what: 'retire', item: of })}>
           {text.overlap.stop}
         </button>

@@ -17,7 +17,7 @@ import { NamedMeters } from './named_meters';
 import { NewKey } from './new_key';
 import { OriginsDialog } from './origins';
 import { Reveal } from './reveal';
-import { findSession, isOver, type Session } from './session';
+import { findSession, isChangeable, isOver, type Session } from './session';
 import { months, nameOf, rotateVerb, text, withoutPlus } from './text';
 import { Trouble } from './trouble';
 
@@ -127,7 +127,7 @@ function List({ session, keys, start, heading }: ListProperties): ReactElement {
       {/* Without usage between them, the page's title is the heading of the keys. */}
       {!!session.metersTotal && !isEmpty && <h2 className="keys">{text.list.heading}</h2>}
       <Trouble problem={problem} again={keys.again} />
-      {mayRenew && <Old keys={standing} />}
+      {mayRenew && <Old keys={standing.filter((key) => isChangeable(key, session))} />}
       {isEmpty && (
         <section className="empty" aria-labelledby="none">
           <Cut hint={null} large />

@@ -3,8 +3,9 @@
 
 import { asProblem, call, caller, type Problem } from '../api';
 import type { PortalBrand } from '../schema';
+import { covers } from '../scopes';
 import { Shared } from '../store';
-import type { Scope } from '../types';
+import type { Key, Scope } from '../types';
 import { brandVariables } from './brand';
 import { isFramed, tell } from './frame';
 import type { Customer, Meter } from './meter';
@@ -32,6 +33,8 @@ export interface Session extends Wording {
   scopes: Scope[];
   // Present where a key without scopes has full access, even if the page offers no such key.
   emptyScopes?: 'all';
+  // The most that a key can have, for the session to create or change it.
+  scopesMax?: string[];
   // A key without scopes is allowed, and grants everything.
   fullAccess: boolean;
   // What a new key can be bound to; null among them: nothing. Without a list there is no choice.
@@ -49,6 +52,12 @@ export interface Session extends Wording {
 
 export const isFree = (of: { environment: string }, within: Session): boolean =>
   !!within.freeEnvironments?.includes(of.environment);
+
+// The session can only revoke a key that it couldn't create.
+export function isChangeable({ scopes }: Key, { scopesMax, emptyScopes }: Session): boolean {
+  const held = !scopes.length && emptyScopes ? ['*'] : scopes;
+  return !scopesMax || held.every((one) => covers(scopesMax, one));
+}
 
 // undefined: not known yet. null: the address has no token.
 export const session = new Shared<Session | null | undefined>(undefined);
