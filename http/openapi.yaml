@@ -14,11 +14,15 @@ info:
     - **Authentication.** Send `Authorization: Bearer TOKEN` or `X-Api-Key: TOKEN`. An operation that names a scope
       needs an administrator key (a key of the workspace `system`) with that scope. No caller can grant more than it
       has (403).
-    - **Bodies** are JSON of at most 1 MiB, or 8 MiB for imports and lists of tokens. Unknown fields are rejected
-      with 400. A change can have a `reason`, which is recorded. `PATCH` is a JSON merge patch: null clears a field.
+    - **Bodies** are JSON of at most 1 MiB, or 8 MiB for imports and lists of tokens. Unknown fields and query
+      parameters get 400. A change can have a `reason`, which is recorded. `PATCH` is a JSON merge patch: null clears
+      a field.
     - **Times** are RFC 3339 in UTC. Requests also accept a date, or a relative time such as `30d` or `-2h`. Durations
-      look like `15m` or `24h`.
+      look like `15m` or `24h`. `unusedSince`, `rotatedBefore` and `expiresBefore` refuse `1m` to `24m`, which look
+      like months.
     - **Lists** accept `limit` and `cursor`, and return `items` and `nextCursor`. Continue until `nextCursor` is null.
+      A filter for a workspace or key that never existed gets 404, and for such an environment, plan or account 400.
+      So does a scope that the workspace's list of scopes never allowed.
     - **Errors** are problem documents (RFC 9457) with a stable `code`. Besides those that it lists, every operation
       can return 400, 405, 408, 413, 414, 417, 431, 500, 501, 503 or 505.
     - **Retries.** A change with an `Idempotency-Key` is made only once within 24 hours. Its repeats have
@@ -4261,6 +4265,8 @@ paths:
           $ref: '#/components/responses/Unauthenticated'
         '403':
           $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
         '429':
           $ref: '#/components/responses/TooManyRequests'
   /v1/webhooks:
@@ -9234,8 +9240,9 @@ components:
       in: query
       description: |
         Return the state as it was after an event, or at a time. Give the event's `seq`, a time (RFC 3339), a date
-        (which means its start), or a distance: `24h` and `-24h` both mean 24 hours ago. A `seq` that does not exist
-        yet means the newest event. A time in the future shows the state if nothing changes until then.
+        (which means its start), or a distance: `24h` and `-24h` both mean 24 hours ago. A number beyond the newest
+        event is a Unix time if that lies between the first event and now, and otherwise gets 400. A node that lags
+        catches up first, or returns 503 `stale`. A time in the future shows the state if nothing changes until then.
         `1042@2027-01-01T00:00:00Z` is the state after event 1042, evaluated at that time; use this form to get the
         same state on all pages.
       schema:

@@ -1,6 +1,5 @@
 """Searches give the answers of a plain scan, whatever state the index is in."""
 
-import json
 import time
 
 from harness.cases import LedgerCase, rfc3339
@@ -92,13 +91,6 @@ class EventIndex(RandomLedger, LedgerCase):
                     path = f"/v1/workspaces/{home}/keys"
                     found = all_items(self.root, path, status=asked, asOf=moment)
                     self.assertEqual([item["id"] for item in found], [key.id], (asked, is_redated))
-
-    def test_a_stream_finds_a_workspace_that_is_created_after_it_began(self):
-        path = "/v1/events?workspace=later&follow=true&limit=1"
-        reader = self.server.client(self.server.root_token)
-        stream = reader.open("GET", path, headers={"Accept": "application/x-ndjson"})
-        self.workspace(slug="later")
-        self.assertEqual(json.loads(stream.read())["type"], "WorkspaceCreated")
 
     def test_rare_events_take_one_page_however_many_lie_between(self):
         self.begin()

@@ -81,7 +81,7 @@ class Secrets(LedgerCase):
         yield self.root.get(f"/v1/workspaces/{token}")
         yield self.root.get(f"/v1/workspaces/{home}/keys?status={token}")
         yield self.root.get(f"/v1/workspaces/{home}/keys?cursor={token}")
-        # These are answered, and reading the history is an event.
+        # Some of these are answered, and reading the history is an event.
         key = self.key(home).id
         for path in (
             f"/v1/events?workspace={token}",

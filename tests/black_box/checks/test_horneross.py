@@ -292,7 +292,7 @@ class InThePortal(HorneroCase):
         self.assertEqual(usage_counts(usage), {"valid": 1})
         self.clock.move(600)
         self.expect(portal.act(renewed["id"], "rotate"))
-        listed = self.expect(portal.request("GET", "/workspaces/horneross/keys?rotatedBefore=-5m"))
+        listed = self.expect(portal.request("GET", "/workspaces/horneross/keys?rotatedBefore=300s"))
         self.assertEqual([key["id"] for key in listed["items"]], [old["id"]])
 
 

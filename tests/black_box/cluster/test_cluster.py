@@ -39,6 +39,14 @@ class AnyNode(ClusterCase):
             said = {found["key"]["health"]["state"], cause["code"], row["status"]}
             self.assertEqual(said, {"suspended"})
 
+    def test_any_node_waits_for_an_event_or_a_workspace_that_a_read_names(self):
+        leader = self.cluster.wait_for_leader()
+        for node in self.cluster.nodes:
+            slug = self.workspace(leader)
+            seq = leader.root().get("/livez").seq
+            self.expect(node.root().get(f"/v1/access?workspace={slug}&asOf={seq}"))
+            self.expect(node.root().get(f"/v1/access?asOf={seq + 10**6}"), 400)
+
     def test_a_refusal_of_the_leader_is_that_of_any_node(self):
         follower = self.cluster.followers()[0]
         answer = follower.root().post("/v1/workspaces", {"slug": "NO SLUG"})

@@ -146,7 +146,7 @@ class MeterRequests(TerminalCase, MovedClockCase):
         meters = self.one("workspaces", "update", self.slug, *flags)["meters"]
         self.assertEqual(meters, {"emails": {}, "sms": {"scopes": ["sms:send"]}})
         texts = "--named-limit=texts:kind=quota,meter=sms,limit=200,window=daily,overdraft=1%"
-        plan = self.one("plans", "update", *pro, texts, "--named-limit=burst:", "--scopes", "")
+        plan = self.one("plans", "update", *pro, texts, "--named-limit=burst:", "--scopes=-")
         self.assertEqual(list(plan["namedLimits"]), ["monthly", "texts"])
         self.assertEqual((plan["namedLimits"]["texts"]["overdraft"], plan.get("scopes")), (2, None))
         events = self.cli("plans", "events", *pro, "-o", "table").stdout

@@ -9,7 +9,7 @@ import time
 import uuid
 
 from harness.budget import budget
-from harness.cases import rfc3339, wait_past
+from harness.cases import rfc3339, seconds_of, wait_past
 from harness.program import HarnessError, eventually, run_program
 from harness.write_ahead_log import replaced
 
@@ -193,6 +193,8 @@ class Restore(BackupCase):
         data = self.place("restored")
         for arguments, status in (
             (("--until", "soon"), USAGE),
+            (("--until", "20270110"), USAGE),
+            (("--until", 10**12, "--origin", "o"), USAGE),
             (("--until", "2020-01-01T00:00:00Z", "--origin", "o"), USAGE),
             (("--origin", "has blanks"), USAGE),
             (("--origin", self.vkey.split("+")[0]), USAGE),
@@ -214,7 +216,8 @@ class Restore(BackupCase):
         return data, vkey
 
     def test_a_ledger_can_be_cut_back_to_an_event_or_a_time(self):
-        for until in (self.before_revocation, self.time_before):
+        unix_time = round(seconds_of(self.time_before) * 1000)
+        for until in (self.before_revocation, self.time_before, unix_time):
             with self.subTest(until=until):
                 data, vkey = self.cut_back(until)
                 restored = self.serve(data)
@@ -257,7 +260,7 @@ class Restore(BackupCase):
         self.verified(data, "--derived")
         shutil.rmtree(data)
         # What no checkpoint covers, or what is not there, needs no other name.
-        self.restore(self.backup, data, "--until", 10**12, "--log-key", self.log_key)
+        self.restore(self.backup, data, "--until", "+1h", "--log-key", self.log_key)
         self.verified(data)
 
     def test_a_whole_ledger_can_go_on_as_another_log(self):

@@ -74,8 +74,8 @@ class Commands(TerminalCase):
         self.assertEqual(key["resource"], {"kind": "agent", "id": "a1"})
         self.assertEqual(key["allowedIps"], ["127.0.0.1", "10.0.0.0/8"])
         self.assertEqual(self.one("keys", "get", key["id"])["name"], "first")
-        changed = self.one("keys", "update", key["id"], "--owner", "", "--expires-at", "", "--name",
-                           "second", "--if-match", "1")
+        changed = self.one("keys", "update", key["id"], "--owner", "-", "--expires-at", "never",
+                           "--name", "second", "--if-match", "1")
         self.assertEqual((changed["owner"], changed["expiresAt"], changed["name"]),
                          (None, None, "second"))
         scoped = self.one("keys", "scopes", key["id"], "--scopes", "a:b,c:d")

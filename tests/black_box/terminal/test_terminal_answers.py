@@ -155,18 +155,6 @@ class Answers(StandInCase):
         self.serve((200, {}, usage | {"nextCursor": None}))
         self.assertEqual(self.cli("keys", "usage", KEY).stderr, "")
 
-    def test_access_says_that_the_catalogue_has_no_such_scope(self):
-        page = (200, {}, {"items": [], "nextCursor": None})
-        for scopes, asked, said in (
-            ([{"name": "a:b"}], "a:c", "the workspace acme does not define the scope a:c"),
-            ([{"name": "a:b"}], "a:b", ""), ([{"name": "a:b"}], "a:*", ""), ([], "a:c", ""),
-        ):
-            with self.subTest(scopes=scopes, asked=asked):
-                self.serve(page, (200, {}, {"slug": "acme", "scopes": scopes}))
-                result = self.cli("access", "--workspace", "acme", "--scope", asked)
-                self.assertEqual(result.stdout, "")
-                self.assertEqual(result.stderr.strip().removeprefix("keyledger access: "), said)
-
     def test_a_page_that_fails_in_the_middle_is_no_success(self):
         self.serve((200, {}, {"items": [{"id": KEY}], "nextCursor": "c"}),
                    (503, {"Retry-After": "1"}, {"detail": "not now", "code": "unavailable"}))

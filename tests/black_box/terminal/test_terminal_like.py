@@ -60,7 +60,7 @@ class KeysLikeOthers(TerminalCase):
             "--owner",
             "eve",
             "--expires-at",
-            "",
+            "never",
             "--scopes",
             "c:d",
         )["key"]

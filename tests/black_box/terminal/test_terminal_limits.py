@@ -47,7 +47,7 @@ class Settings(LimitCase):
         ):
             changed = self.one("keys", "update", key["id"], *flags)
             self.assertEqual(settings(changed["quota"]), expected)
-        self.assertIsNone(self.one("keys", "update", key["id"], "--quota", "")["quota"])
+        self.assertIsNone(self.one("keys", "update", key["id"], "--quota", "unlimited")["quota"])
 
     def test_an_anchor_is_set_copied_changed_and_cleared(self):
         key = self.create("--quota", "100/month@17")["id"]
@@ -82,7 +82,7 @@ class Settings(LimitCase):
         for flags, named in (
             (("--quota", "5/day", "--time-zone", "Mars/Olympus"), "--time-zone: "),
             (("--quota", "5/30d", "--time-zone", "UTC"), "--time-zone: "),
-            (("--quota", "", "--time-zone", "UTC"), "--time-zone: needs a quota"),
+            (("--quota", "unlimited", "--time-zone", "UTC"), "--time-zone: needs a quota"),
             (("--time-zone", "UTC"), "--time-zone"),
             (("--quota", "5/quarter"), "--quota"),
             (("--quota", "5/month@32"), "--quota"),
@@ -106,7 +106,7 @@ class Settings(LimitCase):
         self.assertEqual(other["code"], "origin_not_allowed")
         self.cli("verify", "--origin", SHOP, text_in=made["token"])
         self.cli("verify", text_in=made["token"], status=NOT_AUTHORISED)
-        self.assertNotIn("allowedOrigins", self.one("keys", "update", key, "--allowed-origin", ""))
+        self.assertNotIn("allowedOrigins", self.one("keys", "update", key, "--allowed-origin=any"))
         self.assertIn(
             f"{SHOP} -> -", self.table("keys", "events", key).replace(", " + flags[3], "")
         )
@@ -119,7 +119,7 @@ class Settings(LimitCase):
         self.assertRegex(listed, r"10/1s +100/month Europe/Madrid, 100 left")
         members = ("keys", "list", "--workspace", self.slug, "--account", account["id"])
         self.assertEqual([key["id"] for key in self.many(*members)], [member["id"]])
-        self.cli("keys", "update", member["id"], "--account", "")
+        self.cli("keys", "update", member["id"], "--account", "-")
         self.cli("keys", "update", other["id"], "--account", account["id"])
         self.assertEqual([key["id"] for key in self.many(*members)], [other["id"]])
         self.cli("keys", "rotate", account["id"], status=CONFLICT)

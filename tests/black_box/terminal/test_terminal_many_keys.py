@@ -18,7 +18,7 @@ class ManyKeys(TerminalCase):
         self.assertEqual(resumed, {"changed": 1, "unchanged": [c]})
         self.assertEqual(self.ids("--status", "suspended"), [a])
         self.cli("keys", "update", a, b, *self.home, "--expires-at", "30d")
-        self.cli("keys", "update", a, *self.home, "--expires-at", "")
+        self.cli("keys", "update", a, *self.home, "--expires-at", "never")
         self.assertEqual(self.ids("--never-expires"), [a, c])
         self.assertEqual(self.ids("--ids", f"{b},{c}"), [b, c])
 

@@ -30,7 +30,7 @@ class Plans(TerminalCase):
         self.assertIn("help plans update", self.cli(*update, status=USAGE).stderr)
         self.assertIn("--time-zone", self.cli(*update, "--time-zone", "Mars", status=USAGE).stderr)
         changed = self.one(
-            *update, "--quota", "200", "--anchor", "17", "--rate-limit", "", "--reason", "sale"
+            *update, "--quota", "200", "--anchor", "17", "--rate-limit=unlimited", "--reason=sale"
         )
         self.assertEqual(changed["quota"], self.plan["quota"] | {"limit": 200, "anchor": 17})
         self.assertIsNone(changed["rateLimit"])
@@ -43,7 +43,7 @@ class Plans(TerminalCase):
             self.table("keys", "get", key["id"]), r"limits.quota +200/month@17.*200 left"
         )
         self.cli("plans", "delete", *self.pro, "--yes", status=CONFLICT)
-        self.cli("keys", "update", key["id"], "--plan", "")
+        self.cli("keys", "update", key["id"], "--plan", "-")
         self.cli("plans", "delete", *self.pro, status=USAGE)
         self.cli("plans", "delete", *self.pro, "--yes", "--reason", "retired")
         self.cli("plans", "get", *self.pro, status=NOT_FOUND)
@@ -95,8 +95,8 @@ class Plans(TerminalCase):
 
     def test_a_move_to_a_plan_warns_of_limits_that_override_it(self):
         move = "keys", "update", self.key(self.slug, quota={"limit": 5}).id, "--plan", "pro"
-        self.assertIn("--quota ''", self.cli(*move).stderr)
-        for flags in (("--quota", "7"), ("--quota", ""), ()):
+        self.assertIn("--quota unlimited", self.cli(*move).stderr)
+        for flags in (("--quota", "7"), ("--quota", "unlimited"), ()):
             self.assertEqual(self.cli(*move, *flags).stderr, "")
 
     def test_a_mistyped_filter_does_not_pass_for_a_period_without_usage(self):
@@ -104,8 +104,8 @@ class Plans(TerminalCase):
         for name in ("export", "top"):
             usage = "usage", name, *self.home, "--month", "2020-01"
             self.assertEqual(self.many(*usage, "--environment=live", "--account", account), [])
-            for flag, value in (("--environment", "prod"), ("--account", key)):
-                self.assertIn(flag, self.cli(*usage, flag, value, status=NOT_FOUND).stderr)
+            self.assertIn("prod", self.cli(*usage, "--environment=prod", status=USAGE).stderr)
+            self.assertIn("--account", self.cli(*usage, "--account", key, status=NOT_FOUND).stderr)
         self.cli("usage", "refusals", *self.home, "--key", account, status=NOT_FOUND)
 
     def test_a_refund_counts_once(self):

@@ -55,6 +55,17 @@ class Transport(unittest.TestCase):
         self.cli(url.replace("https", "http"), status=UNAVAILABLE)
         self.cli(url, "--ca", self.server.directory / "none", status=UNAVAILABLE)
 
+    def test_a_server_with_tls_gives_localhost_a_portal_link_with_https(self):
+        certificate, key = self.certificate("IP:127.0.0.1")
+        url = self.serve(r"^ready (https://\S+)$", "--tls-cert", certificate, "--tls-key", key)[1]
+        reach = {"KEYLEDGER_URL": url, "KEYLEDGER_CA": str(certificate),
+                 "KEYLEDGER_TOKEN": self.server.root_token}
+        for command in ("workspaces create w --name W --prefix ww --environment live",
+                        "customers set ada --workspace w",
+                        "customers portal ada --workspace w --quiet"):
+            said = run_program(*command.split(), environment=reach, check=True).stdout
+        self.assertTrue(said.startswith(f"{url}/portal/w/"), said)
+
     def test_a_unix_socket(self):
         path = self.server.directory / "kl.sock"
         self.serve(r"^ready ", listen=f"unix:{path}")

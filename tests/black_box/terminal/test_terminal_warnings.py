@@ -102,23 +102,6 @@ class Warnings(TerminalCase, MovedClockCase):
             self.assertIn("ends at", self.unwritten(*rotate, "--grace", "1h"))
             self.assertIn("no longer works", self.unwritten(*rotate, "--grace", "0s"))
 
-    def test_an_empty_owner_gets_a_warning(self) -> None:
-        self.assertIn("default plan", self.create("--owner", "").stderr)
-        self.assertIn("default plan", self.create("--owner=").stderr)
-        self.assertEqual(self.create("--owner=ada").stderr, "")
-
-    def test_other_empty_values_that_drop_a_limit_get_a_warning(self) -> None:
-        flags = ("--quota", "--rate-limit", "--expires-at", "--allowed-ips")
-        created = self.create("--owner=ada", *(f"{flag}=" for flag in flags))
-        for flag in flags:
-            self.assertIn(f"{flag} is empty", created.stderr)
-        key = json.loads(created.stdout)["key"]["id"]
-        for words, effect in (
-            (("keys", "update", key, "--owner="), "default plan"),
-            (("customers", "set", "bob", *self.home, "--plan="), "default plan"),
-        ):
-            self.assertIn(effect, self.cli(*words).stderr)
-
     def test_an_expiry_in_the_year_one_gets_a_warning(self) -> None:
         for time in ("0001-01-01", "0001-01-01T00:00:00Z"):
             result = self.create("--expires-at", time)

@@ -122,7 +122,7 @@ class Webhooks(WebhookCase):
             (change, "nothing to change"),
             ((*change, "--reason", "why"), "nothing to change"),
             ((*change, "--after", "-1"), "--after: is not a whole number"),
-            ((*change, "--after", ""), "--after: is not a whole number"),
+            ((*change, "--after", ""), "--after: is empty"),
             ((*change, "--after", "999999999"), "--after: "),
         ):
             with self.subTest(arguments):
