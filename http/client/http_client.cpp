@@ -250,7 +250,8 @@ HttpAnswer HttpClient::attempt(const std::string& request, const Take& take,
         if (read.error() == asio::error::eof) {
             reader.put_end();
             // A server that wants TLS closes the connection at the first word.
-            if (!has_answered_ && url_.scheme == UrlScheme::http) failed.problem += " (try https)";
+            if (nothing_came && !has_answered_ && url_.scheme == UrlScheme::http)
+                failed.problem += " (try https)";
         }
         may_read = false;
     }
