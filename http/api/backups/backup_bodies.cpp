@@ -60,11 +60,14 @@ Parsed<BackupBody> parse_backup_body(std::string_view body) {
     return asked;
 }
 
-Parsed<Duration> parse_backup_confirmation(std::string_view body) {
-    return read_body<Duration>(or_empty_object(body), [](Members& members, Duration& into) {
+Parsed<BackupConfirmation> parse_backup_confirmation(std::string_view body) {
+    const auto read = [](Members& members, BackupConfirmation& into) {
         const JsonField every = members.optional("every");
-        into = every.duration(backup_interval_min, backup_interval_max).value_or(Duration{});
-    });
+        into.interval = every.duration(backup_interval_min, backup_interval_max);
+        const bool keeps_schedule = members.optional("keepSchedule").boolean();
+        if (!into.interval && !keeps_schedule) into.interval = Duration{};
+    };
+    return read_body<BackupConfirmation>(or_empty_object(body), read);
 }
 
 }}  // namespace keyledger::http

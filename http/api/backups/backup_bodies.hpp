@@ -5,6 +5,7 @@
 #include "ledger/backup/backup_base.hpp"
 #include "ledger/base/time.hpp"
 
+#include <optional>
 #include <string_view>
 
 namespace keyledger { inline namespace http {
@@ -20,7 +21,10 @@ struct BackupBody {
 // Schedulers send bodies of their own, so everything but `have` and `after` is ignored.
 Parsed<BackupBody> parse_backup_body(std::string_view body);
 
-// Returns the time between backups, or zero if the body names none.
-Parsed<Duration> parse_backup_confirmation(std::string_view body);
+struct BackupConfirmation {
+    // The time between backups; zero if the body names none. Nothing: the known one stays.
+    std::optional<Duration> interval;
+};
+Parsed<BackupConfirmation> parse_backup_confirmation(std::string_view body);
 
 }}  // namespace keyledger::http

@@ -37,7 +37,6 @@ RunningBackup::~RunningBackup() {
 
 bool RunningBackup::make_copy(BackupBody asked, bool verifies, Timestamp now,
                               BackupCheckSchedule& checks) {
-    awaits_confirmation_ = asked.is_incremental;
     auto made =
         BackupCopy::make({.log = *sources_.log,
                           .directory = sources_.directory,
@@ -74,10 +73,7 @@ bool RunningBackup::read_on(std::string& piece) {
     const std::string flaw = held_->writer->flaw();
     if (!flaw.empty() && !std::exchange(has_flaw_, true))
         sources_.on_fault({"the backup can't be restored: " + flaw});
-    if (!next)
-        sources_.on_fault(next.error());
-    else if (piece.empty() && !awaits_confirmation_ && !has_flaw_)
-        sources_.on_done(std::nullopt);
+    if (!next) sources_.on_fault(next.error());
     // Before the response ends, so that a client's next backup doesn't find this one running.
     if (piece.empty()) held_.reset();
     return next && !(piece.empty() && has_flaw_);
@@ -142,9 +138,9 @@ asio::awaitable<Handled> BackupHandler::make(Exchange& exchange, const Caller& c
 }
 
 asio::awaitable<Handled> BackupHandler::confirm(Exchange& exchange) {
-    Parsed<Duration> interval = parse_backup_confirmation(exchange.request.body);
-    if (!interval) co_return interval.faults();
-    const auto note = [&] { sources_.on_done(*interval); };
+    Parsed<BackupConfirmation> body = parse_backup_confirmation(exchange.request.body);
+    if (!body) co_return body.faults();
+    const auto note = [&] { sources_.on_done((*body).interval); };
     co_await sources_.thread.once(note);
     exchange.response.status = 204;
     co_return Responded{};

@@ -37,8 +37,8 @@ struct BackupSources {
     bool is_whole = true;  // the log is no less than what was signed: else there is none to be had
     // Any thread. A copy keeps files on the disk that would be deleted meanwhile.
     std::function<DiskSpace()> disk = [] { return DiskSpace{}; };
-    // A full backup was sent to its end, or an incremental one was confirmed. Only a confirmation
-    // has an interval, which may be zero. The backup thread.
+    // A client has confirmed that a backup is stored, which the server can't know by itself.
+    // `interval` is as in BackupConfirmation. The backup thread.
     std::function<void(std::optional<Duration> interval)> on_done =
         [](std::optional<Duration>) {};
     // Verification needs memory for each key that the ledger ever had. Any thread.
@@ -82,7 +82,6 @@ private:
     const BackupSources& sources_;
     std::shared_ptr<Held> held_;
     std::string_view why_unverified_;
-    bool awaits_confirmation_ = false;
     bool has_flaw_ = false;
 };
 

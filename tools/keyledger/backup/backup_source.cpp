@@ -80,6 +80,14 @@ public:
         return api_.fail("the backup is stored, but the server hasn't noted it", api_.fail(answer));
     }
 
+    void note_full_backup() override {
+        const HttpAnswer answer =
+            api_.ask(api_.call("POST", "/v1/backups:confirm", R"({"keepSchedule":true})"));
+        if (answer.status == 204) return;
+        api_.fail("warning: the backup is stored, but the server hasn't confirmed that it noted it",
+                  ExitCode::success);
+    }
+
 private:
     // If the list is above the server's limit, a part of it still saves work.
     HttpAnswer ask(const TakeArchive& take, const Increment* increment) {

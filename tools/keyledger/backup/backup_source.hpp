@@ -33,8 +33,8 @@ public:
     virtual ExitCode send(const TakeArchive& take, Increment* increment) = 0;
     // Reports that the incremental backup is stored.
     virtual ExitCode confirm() = 0;
-    // Reports that a full backup is stored. A server has noted that by itself.
-    virtual void note_full_backup() {}
+    // The same for a full backup. That is of use even if the report fails, so it only warns.
+    virtual void note_full_backup() = 0;
 };
 
 std::unique_ptr<BackupSource> server_source(Api& api);
