@@ -395,9 +395,9 @@ asio::awaitable<void> Application::answer_here(OpenRequest& open) {
     }
 }
 
-asio::awaitable<void> Application::read_as(const Caller& caller, const Request& request,
-                                           Response& response) {
-    const Routed routed = route(Method::get, request.path);
+asio::awaitable<void> Application::answer_as(const Caller& caller, const Request& request,
+                                             Response& response) {
+    const Routed routed = route(request.method, request.path);
     Exchange now = exchange(request, response);
     if (!routed.row) co_return answer_problem(now, ApiError::not_found);
     now.captures = routed.captures;

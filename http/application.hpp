@@ -36,10 +36,10 @@ public:
     BodyAllowance allow_body(const Request& request) override;
     void refuse(TransportFault fault, const Request& request, Response& response) override;
 
-    // Answers a GET without authenticating or recording it. Only for a program that has the
+    // Answers a request without authenticating or recording it. Only for a program that has the
     // ledger's files anyway. The arguments last until it resumes.
-    boost::asio::awaitable<void> read_as(const Caller& caller, const Request& request,
-                                         Response& response);
+    boost::asio::awaitable<void> answer_as(const Caller& caller, const Request& request,
+                                           Response& response);
 
     std::size_t reserved_body_bytes() const { return body_memory_.used(); }
 

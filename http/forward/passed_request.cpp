@@ -23,18 +23,6 @@ namespace {
 constexpr std::uint64_t readings_max = 4;
 constexpr int nesting_max = 6;
 
-constexpr std::pair<std::string_view, Method> methods[] = {
-    {"GET", Method::get},         {"HEAD", Method::head},   {"POST", Method::post},
-    {"PUT", Method::put},         {"PATCH", Method::patch}, {"DELETE", Method::delete_},
-    {"OPTIONS", Method::options},
-};
-
-Method method_of(std::string_view text) {
-    const auto* const known =
-        std::ranges::find(methods, text, &std::pair<std::string_view, Method>::first);
-    return known == std::end(methods) ? Method::other : known->second;
-}
-
 capnp::Data::Reader data_of(std::string_view text) {
     return {reinterpret_cast<const kj::byte*>(text.data()), text.size()};
 }
@@ -97,7 +85,7 @@ bool read_request(passed::Request::Reader in, std::vector<Header>& headers, Requ
         headers.push_back({text_in(header.getName()), text_in(header.getValue())});
     request.headers = headers;
     request.method_text = text_in(in.getMethod());
-    request.method = method_of(request.method_text);
+    request.method = method_named(request.method_text);
     request.target = text_in(in.getTarget());
     const std::optional<TargetParts> parts = split_target(request.target, request.method);
     if (!parts) return false;

@@ -1,5 +1,9 @@
 #include "http/wire/message.hpp"
 
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
 namespace keyledger { inline namespace http {
 
 namespace {
@@ -39,6 +43,17 @@ void Response::clear() {
     body.clear();
     stream.reset();
     close = false;
+}
+
+Method method_named(std::string_view text) {
+    static constexpr std::pair<std::string_view, Method> methods[] = {
+        {"GET", Method::get},         {"HEAD", Method::head},   {"POST", Method::post},
+        {"PUT", Method::put},         {"PATCH", Method::patch}, {"DELETE", Method::delete_},
+        {"OPTIONS", Method::options},
+    };
+    const auto* const known =
+        std::ranges::find(methods, text, &std::pair<std::string_view, Method>::first);
+    return known == std::end(methods) ? Method::other : known->second;
 }
 
 }}  // namespace keyledger::http

@@ -14,6 +14,7 @@
 namespace keyledger { inline namespace http {
 
 enum class Method : std::uint8_t { get, head, post, put, patch, delete_, options, other };
+Method method_named(std::string_view text);
 
 struct Header {
     std::string_view name;   // as it came; compare with equal_ignoring_case

@@ -125,6 +125,13 @@ Result<void, NotWritten> StoppedNode::commit(const std::vector<Submission>& all)
     return write_batch();
 }
 
+Result<Receipt, NotWritten> StoppedNode::commit_one(const Submission& submission) {
+    builder_.clear();
+    Receipt receipt = TRY(builder_.add(submission));
+    if (!builder_.events().empty()) TRY(write_batch());
+    return receipt;
+}
+
 Result<void, NotWritten> StoppedNode::commit_loss(const LostHistory& lost) {
     builder_.clear();
     builder_.add_loss(lost);

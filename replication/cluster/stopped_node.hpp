@@ -47,6 +47,7 @@ public:
 
     // One batch, on the disk when it returns. With a refusal nothing is written.
     Result<void, NotWritten> commit(const std::vector<Submission>& all);
+    Result<Receipt, NotWritten> commit_one(const Submission& submission);
     Result<void, NotWritten> commit_loss(const LostHistory& lost);
 
     // For a long history: `next` gets the state that all before has led to, and returns what comes

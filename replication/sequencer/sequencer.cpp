@@ -492,6 +492,7 @@ asio::awaitable<Submitted> Sequencer::submit(Submission submission) {
 
 asio::awaitable<Submitted> Sequencer::submit(std::unique_ptr<const Submission> submission) {
     auto ask = [this, asked = std::move(submission)](const Reply<Submitted>& reply) mutable {
+        if (commit_directly_) return reply(commit_directly_(*asked));
         auto answer = [this, reply](Submitted&& result) { answers_.add(reply, std::move(result)); };
         Waiting waiting{std::move(asked), std::move(answer), Asker::client};
         if (const auto refused = enqueue(waiting)) reply(*refused);

@@ -102,6 +102,10 @@ public:
 
     // Instead of `start`: whatever is submitted is refused, since the log must not be written to.
     void refuse_all();
+    // In addition to that, for a ledger that nobody serves: `submit` hands each command to
+    // `commit`, on the caller's thread.
+    using CommitDirectly = std::function<Submitted(const Submission&)>;
+    void commit_directly(CommitDirectly commit) { commit_directly_ = std::move(commit); }
 
     // Waits for its turn, and resumes on the caller's thread once the tables show what became of
     // it.
@@ -241,6 +245,7 @@ private:
 
     std::vector<Waiting> aside_;  // the node's own, until it leads or was told
     TellLeader tell_leader_;
+    CommitDirectly commit_directly_;
     std::optional<Waiting> telling_;  // what is on its way to who leads
 
     boost::asio::steady_timer work_;        // ends when there is something in the queue

@@ -101,6 +101,7 @@ add_library(tools_server STATIC
     demo/products.cpp
     demo/requests.cpp
     offline/export_api.cpp
+    offline/local_node.cpp
     offline/verified_export.cpp
     profiles/profile.cpp
     server/clock_file.cpp
@@ -183,8 +184,8 @@ add_library(tools_commands STATIC
     backup/bucket_writer.cpp
     backup/fetched_backup.cpp
     backup/kept_backup.cpp
-    backup/lost_revocations.cpp
     backup/missing_erasures.cpp
+    backup/newer_copies.cpp
     backup/other_log_key.cpp
     backup/recover.cpp
     backup/recover_lost_file.cpp

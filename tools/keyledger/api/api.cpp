@@ -124,6 +124,9 @@ Api::Api(const CommandLine& line, ApiAccess access)
       credential_(std::move(access.credential)),
       client_(std::move(access.url), std::move(access.authority)) {}
 
+Api::Api(const CommandLine& line, AnswerLocally local)
+    : line_(line), client_(ServerUrl{}, {}), local_(std::move(local)) {}
+
 OutputFormat Api::format(OutputFormat elsewhere) const {
     const std::optional<std::string> asked = line_.value("output");
     if (!asked) return is_terminal(STDOUT_FILENO) ? OutputFormat::table : elsewhere;

@@ -38,6 +38,9 @@ Result<ApiAccess, Failure> api_access(const CommandLine& line);
 class Api final : public ApiCalls {
 public:
     Api(const CommandLine& line, ApiAccess access);
+    // For a ledger that this process has open: `local` answers the calls, instead of a server.
+    using AnswerLocally = std::function<HttpAnswer(const HttpCall&)>;
+    Api(const CommandLine& line, AnswerLocally local);
 
     const CommandLine& line() const { return line_; }
     HttpClient& client() { return client_; }
@@ -100,7 +103,9 @@ public:
     void note(const std::string& line) const;
 
 private:
-    HttpAnswer send(const HttpCall& call) override { return credential_.send(client_, call); }
+    HttpAnswer send(const HttpCall& call) override {
+        return local_ ? local_(call) : credential_.send(client_, call);
+    }
     void warn(const std::string& warning) const override { fail(warning, ExitCode::success); }
     CallFailure explain(const HttpAnswer& answer, const PlaceNames& names) const override;
     ExitCode walk_pages(const std::string& path, const Parameters& parameters,
@@ -112,6 +117,7 @@ private:
     std::string authority_;
     Credential credential_;
     HttpClient client_;
+    AnswerLocally local_;
 };
 
 // The values of flags as parameters of a query, each under its API name; those that are not given

@@ -57,14 +57,8 @@ public:
         FetchedBackup fetched{room + "/chosen"};
         fetched.advice = advice();
         TRY(download(chosen_, fetched.directory));
-        auto later = fetch_erasures(fetched.erasures);
-        if (later && chosen_.name != newest()) later = fetch_newest(room + "/newest", fetched);
-        if (later) return fetched;
-        // A damaged backup must not make the earlier ones useless.
-        if (!line_.has("backup") || later.error().exit_code != ExitCode::integrity)
-            return later.error();
-        say(line_, "warning: later revocations can't be listed: " + later.error().what,
-            ExitCode::success);
+        TRY(fetch_erasures(fetched.erasures));
+        TRY(fetch_later(room, fetched.later));
         return fetched;
     }
 
@@ -195,10 +189,24 @@ private:
         return text;
     }
 
-    Result<void, Failure> fetch_newest(const std::string& directory, FetchedBackup& fetched) {
-        const BucketManifest manifest = TRY(catalog_.read(newest()));
-        TRY(download(manifest, directory));
-        fetched.newest = directory;
+    // Takes the last backup of each history after the chosen one. If that is damaged, the one
+    // before it still has most of its restrictions.
+    Result<void, Failure> fetch_later(const std::string& room, std::vector<NewerCopy>& later) {
+        const std::set<BackupName>& names = catalog_.names();
+        for (auto name = names.end(); name != names.begin() && *--name > chosen_.name;) {
+            const std::string directory = room + "/" + to_text(*name);
+            const auto last = catalog_.read(*name);
+            const auto done = last ? download(*last, directory) : last.error();
+            if (done) {
+                later.push_back({.path = directory, .name = "the backup " + to_text(*name)});
+                if (!catalog_.is_unrestorable(*name)) name = names.lower_bound(last->history);
+            } else if (line_.has("backup") && done.error().exit_code == ExitCode::integrity) {
+                say(line_, "warning: later restrictions may be lost: " + done.error().what,
+                    ExitCode::success);
+            } else {
+                return done.error();
+            }
+        }
         return {};
     }
 

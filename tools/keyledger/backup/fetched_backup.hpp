@@ -5,6 +5,7 @@
 #include "http/requests/query.hpp"
 #include "ledger/backup/bucket_manifest.hpp"
 #include "ledger/base/result.hpp"
+#include "tools/keyledger/backup/newer_copies.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/store/bucket.hpp"
@@ -14,7 +15,7 @@ namespace keyledger { inline namespace tools {
 
 struct FetchedBackup {
     std::string directory;
-    std::string newest{};                 // the directory of a later backup, if there is one
+    std::vector<NewerCopy> later{};       // a bucket's last backup of each history from this one on
     std::vector<std::string> erasures{};  // the newest lists of erasures
     std::string advice{};                 // follows the message if the events fail verification
 };

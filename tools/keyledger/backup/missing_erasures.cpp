@@ -3,25 +3,23 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/filled_lines.hpp"
 #include "ledger/base/random.hpp"
-#include "ledger/rocksdb/rocksdb_log.hpp"
 #include "ledger/stored/personal.hpp"
 #include "ledger/values/format_move.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "projections/history/owner_times.hpp"
 #include "projections/history/past_erasures.hpp"
-#include "projections/replay/replay.hpp"
 #include "replication/cluster/bootstrap.hpp"
-#include "replication/cluster/stopped_node.hpp"
 #include "replication/retention/values_eraser.hpp"
 #include "tools/keyledger/backup/or_failure.hpp"
+#include "tools/keyledger/compare/lost_changes.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
 #include <filesystem>
+#include <initializer_list>
 #include <map>
-#include <memory>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -156,22 +154,56 @@ std::string head_of(const EventLog& log, const Tables& tables) {
            (first ? ledger::to_text(first->event.envelope.id) : std::string());
 }
 
-Result<void, Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std::string& file,
-                               const std::vector<std::string>& lists, std::string& told) {
-    Tables tables;
-    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
-        return Failure{*problem, ExitCode::integrity};
-    const std::string head = head_of(log, tables);
+// As lines of a list, with a seq that is after every event.
+bool add_erasure_event(const JsonValue& data, std::uint64_t end, ListedErasures& listed) {
+    const auto add = [&](const JsonValue& item, std::initializer_list<std::string_view> members) {
+        std::string line = std::to_string(UINT64_MAX);
+        for (const std::string_view name : members) line += ' ' + value_at(item, name).text;
+        return add_line(line, end, listed);
+    };
+    bool is_sound = true;
+    for (const JsonValue& key : value_at(data, "keys").items)
+        is_sound &= add(key, {"keyId", "from", "until"});
+    for (const JsonValue& value : value_at(data, "values").items)
+        is_sound &= add(value, {"name", "seq", "row", "time"});
+    return is_sound;
+}
+
+Result<ListedErasures, Failure> listed_erasures(const KnownErasures& known, const std::string& head,
+                                                std::uint64_t end) {
     ListedErasures listed;
-    for (const std::string& list : lists)
-        if (const auto added = add_list(list, head, events, listed); !added)
-            return Failure{(file.empty() ? "the backup's list" : file) + ' ' + added.error(),
-                           ExitCode::usage};
+    for (const std::string& list : known.lists)
+        if (const auto added = add_list(list, head, end, listed); !added)
+            return Failure{"the backup's list " + added.error(), ExitCode::usage};
+    for (const JsonValue& data : known.events)
+        if (!add_erasure_event(data, end, listed))
+            return Failure{"an erasure in a newer copy is damaged", ExitCode::integrity};
+    if (known.file.empty()) return listed;
+    const FileText read = within_line_limit(read_file(known.file, erasure_list_bytes_max));
+    if (!read.problem.empty())
+        return Failure{known.file + " can't be read: " + read.problem, ExitCode::error};
+    if (const auto added = add_list(read.text, head, end, listed); !added)
+        return Failure{known.file + ' ' + added.error(), ExitCode::usage};
+    return listed;
+}
+
+}  // namespace
+
+Result<void, Failure> check_erasure_file(const std::string& file) {
+    std::error_code error;
+    if (std::filesystem::file_size(file, error) <= erasure_list_bytes_max || error) return {};
+    return Failure{file + " can't be read: longer than " + std::to_string(erasure_list_bytes_max) +
+                   " bytes"};
+}
+
+Result<void, Failure> erase_again(EventLog& log, Tables& tables, std::uint64_t events,
+                                  const KnownErasures& known, std::string& told) {
+    ListedErasures listed = TRY(listed_erasures(known, head_of(log, tables), events));
     std::set<WebhookId> without_url;
     EraseValues erase = repeated_erasure(log, tables, std::move(listed), without_url);
     const std::size_t keys = erase.keys.size(), values = erase.values.size();
     if (keys + values == 0) {
-        if (!file.empty()) told += file + " has no erasure that this ledger lacks\n";
+        if (!known.file.empty()) told += known.file + " has no erasure that this ledger lacks\n";
         return {};
     }
     told +=
@@ -187,40 +219,7 @@ Result<void, Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std:
                                   {without_url.begin(), without_url.end()})));
     if (const std::uint32_t format = tables.formats()->agreed; format > old_format)
         told += format_moved_text(format) + '\n';
-    TRY(delete_values(log, tables));
-    TRY(or_failure(forget_cluster(log)));
-    return or_failure(log.write_out());
-}
-
-}  // namespace
-
-Result<void, Failure> check_erasure_file(const std::string& file) {
-    std::error_code error;
-    if (std::filesystem::file_size(file, error) <= erasure_list_bytes_max || error) return {};
-    return Failure{file + " can't be read: longer than " + std::to_string(erasure_list_bytes_max) +
-                   " bytes"};
-}
-
-Result<void, Failure> erase_again(const std::string& directory, std::uint64_t events,
-                                  const std::string& file, std::vector<std::string> lists,
-                                  const EventLog* original, std::string& told) {
-    if (file.empty())
-        told = std::string("personal data that was erased after the ") +
-               (lists.empty() ? "" : "newest ") + "backup is back: see --erasures\n";
-    if (!file.empty()) {
-        FileText read = within_line_limit(read_file(file, erasure_list_bytes_max));
-        if (!read.problem.empty())
-            return Failure{file + " can't be read: " + read.problem, ExitCode::error};
-        lists.push_back(std::move(read.text));
-    }
-    const UseTail no_tail;  // erasures are in the events alone
-    if (original) lists.push_back(erasure_list(History(*original, no_tail)));
-    if (lists.empty()) return {};
-    OpenOptions options;
-    options.directory = directory;
-    options.mode = OpenOptions::Mode::existing;
-    const auto opened = TRY(or_failure(RocksdbLog::open(std::move(options)), ExitCode::integrity));
-    return erase_in(*opened, events, file, lists, told);
+    return delete_values(log, tables);
 }
 
 }}  // namespace keyledger::tools

@@ -6,10 +6,12 @@
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/backup/newer_copies.hpp"
 #include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/recover_lost_file.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
 #include "tools/keyledger/backup/recovery_steps.hpp"
+#include "tools/keyledger/backup/restored_ledger.hpp"
 #include "tools/keyledger/backup/salvaged_ledger.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
@@ -128,19 +130,30 @@ Result<std::string, Failure> recover_before_damage(const CommandLine& line, cons
     // What was signed and is lost will have others in its place: no log signs both.
     const bool is_other_log = !newest || newest->size > events_in(left.log()) ||
                               before.has_lost_key || line.has("force-new-cluster");
+    const std::uint64_t kept = events_in(left.log());
+    // What can be read behind the damage is a newer copy.
+    const auto repeat_lost = [&](std::vector<VerifierKey> keys) -> Result<void, Failure> {
+        const Repetition repeated =
+            TRY(repeat_newer_copies(line, {left.log(), kept, std::move(keys)},
+                                    {{.path = data, .name = "the damaged files"}}, {}));
+        told += repeated.told;
+        return {};
+    };
     std::optional<SignedNote> first;
     std::optional<VerifierKey> other;
     if (is_other_log) {
         const SignerKey key = TRY(key_of_recovery(data, origin));
-        const auto recovered = TRY(recover_ledger(
-            left.log(), before.text(), key.verifier(),
-            "continued with the events before damage to its files", loss_by_recovery));
-        first = sign_checkpoint(recovered.tree, key);
+        TRY(recover_ledger(left.log(), before.text(), key.verifier(),
+                           "continued with the events before damage to its files",
+                           loss_by_recovery));
+        TRY(repeat_lost({key.verifier()}));
+        first = TRY(sign_all_events(left.log(), key));
         told += "this is now a separate ledger; its signing key is in " + signing_key_path(data) +
                 ", and its verifier key is:\n" + to_text(key.verifier()) + "\n";
         other = key.verifier();
     } else {
         TRY(or_failure(note_loss_at_end(left.log(), loss_by_recovery)));
+        TRY(repeat_lost(before.keys));
     }
     TRY(left.take_place(before.keys));
     if (first) TRY(take_key_of_recovery(data, *first, *other));

@@ -7,13 +7,14 @@
 #include "ledger/proof/signers.hpp"
 #include "projections/integrity/verify.hpp"
 #include "replication/cluster/pending_losses.hpp"
+#include "replication/cluster/stopped_node.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/backup/backup.hpp"
 #include "tools/keyledger/backup/fetched_backup.hpp"
 #include "tools/keyledger/backup/kept_backup.hpp"
-#include "tools/keyledger/backup/lost_revocations.hpp"
 #include "tools/keyledger/backup/missing_erasures.hpp"
+#include "tools/keyledger/backup/newer_copies.hpp"
 #include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/other_log_key.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
@@ -45,7 +46,7 @@ constexpr const char* key_was_rotated =
     "the signing key was rotated after this one; use the newest log.key";
 
 // One restoration, step by step. The ledger is made as DIR/ledger.new and gets its name last, so
-// that what was cut short is no ledger, and is begun anew.
+// that what was cut short, and may lack restrictions, is no ledger, and is begun anew.
 class Restoration {
 public:
     Restoration(const CommandLine& line, const FetchedBackup& fetched, const KeptBackup& backup,
@@ -71,6 +72,7 @@ private:
     // From here on there is something to take away again.
     MayFail make_target();
     MayFail bring_events();
+    MayFail bring_restrictions();
     MayFail bring_key();
     MayFail bring_checkpoint();
     MayFail give_name();
@@ -84,6 +86,7 @@ private:
     MayFail bring_all();
     MayFail bring_some();
     MayFail note_restore() const;
+    std::string told_of_loss() const;
     void remove_unfinished() const;
 
     const CommandLine& line_;
@@ -96,7 +99,8 @@ private:
     RemovalsByDetails removals_{};     // from the backup's events
     std::vector<LostHistory> losses_;  // likewise
     std::uint64_t events_ = 0;         // that are kept
-    std::string told_of_erasures_, told_of_revocations_, told_of_seals_;
+    std::string told_of_seals_;
+    Repetition repeated_;
     bool is_other_log_ = false;           // it must not sign as the log that it was
     std::optional<SigningKeys> signing_;  // none: it can't be served yet
     std::optional<DirectoryLock> lock_;   // of the target
@@ -117,8 +121,8 @@ MayFail Restoration::run() {
     using Step = MayFail (Restoration::*)();
     for (const Step step :
          {&Restoration::look_at_target, &Restoration::look_at_events, &Restoration::choose_key,
-          &Restoration::make_target, &Restoration::bring_events, &Restoration::bring_key,
-          &Restoration::bring_checkpoint, &Restoration::give_name}) {
+          &Restoration::make_target, &Restoration::bring_events, &Restoration::bring_restrictions,
+          &Restoration::bring_key, &Restoration::bring_checkpoint, &Restoration::give_name}) {
         TRY((this->*step)());
     }
     return {};
@@ -235,18 +239,30 @@ MayFail Restoration::make_target() {
 MayFail Restoration::bring_events() {
     TRY(until_ ? bring_some() : bring_all());
     TRY(note_restore());
-    if (until_ || !fetched_.newest.empty()) {
-        const std::string& later = fetched_.newest.empty() ? fetched_.directory : fetched_.newest;
-        const auto list = [&](const EventLog& log) {
-            return list_lost_revocations(log, later, told_of_revocations_);
-        };
-        // The damage in a later backup may be the reason for this restore.
-        if (const auto listed = look_into_it(list); !listed)
-            told_of_revocations_ +=
-                "not all later revocations are known: " + listed.error().what + "\n";
-    }
-    return erase_again(unfinished_, events_, line_.value("erasures").value_or(""),
-                       fetched_.erasures, until_ ? source_.log.get() : nullptr, told_of_erasures_);
+    if (!is_other_log_) return {};
+    // Before the restrictions, because verifiers take it for the end of the kept events.
+    return make_other_log(unfinished_, backup_.keys().front(), signing_->current.verifier());
+}
+
+MayFail Restoration::bring_restrictions() {
+    std::vector<NewerCopy> copies = copies_named_by(line_);
+    copies.append_range(fetched_.later);
+    if (until_)
+        copies.push_back(
+            {.path = backup_.directory(), .name = "the rest of the backup", .is_required = true});
+    const auto log = TRY(or_failure(open_in(unfinished_, OpenOptions::Mode::existing)));
+    const std::uint64_t before = log->next_seq();
+    repeated_ = TRY(repeat_newer_copies(
+        line_, {*log, events_, is_other_log_ ? signing_->verifiers() : backup_.keys()}, copies,
+        {.file = line_.value("erasures").value_or(""), .lists = fetched_.erasures}));
+    if (!repeated_.is_complete)
+        return Failure{
+            "nothing was restored, because a restriction can't be repeated; restore with "
+            "--undo-restrictions, and run `keyledger keys compare --revoke` before callers return",
+            ExitCode::conflict};
+    if (log->next_seq() == before) return {};
+    TRY(or_failure(forget_cluster(*log)));
+    return or_failure(log->write_out());
 }
 
 MayFail Restoration::note_restore() const {
@@ -321,10 +337,11 @@ MayFail Restoration::bring_key() {
 MayFail Restoration::bring_checkpoint() {
     SignedNote note = backup_.checkpoint().note;
     if (is_other_log_) {
-        const SignerKey& key = signing_->current;
-        const TreeHead tree =
-            TRY(make_other_log(unfinished_, backup_.keys().front(), key.verifier()));
-        note = sign_checkpoint(tree, key);
+        const auto sign = [&](const EventLog& log) -> MayFail {
+            note = TRY(sign_all_events(log, signing_->current));
+            return {};
+        };
+        TRY(look_into_it(sign));
     }
     return or_failure(write_checkpoint_file(checkpoint_path(data_), note));
 }
@@ -342,15 +359,24 @@ MayFail Restoration::give_name() {
     return or_failure(sync_entry_of(data_));
 }
 
+std::string Restoration::told_of_loss() const {
+    if (repeated_.has_compared)
+        return "revocations and erasures that no copy has are lost; to get later tokens and usage "
+               "back,\nrun `keyledger keys compare --with COPY --revoke --bring-back --bill`\n";
+    std::string text(advice_after_loss);
+    if (line_.has("erasures")) return text;
+    return text + "personal data that was erased after the " +
+           (fetched_.erasures.empty() ? "" : "newest ") + "backup is back: see --erasures\n";
+}
+
 std::string Restoration::summary() const {
     std::string text = "restored " + grouped(events_) + " events from the backup of " +
                        to_rfc3339(backup_.manifest().made) + " to " + data_ + "\n" +
-                       told_of_seals_ + told_of_revocations_ + std::string(advice_after_loss) +
-                       told_of_retention(data_);
+                       told_of_seals_ + repeated_.told + told_of_loss() + told_of_retention(data_);
     const auto signers = checkpoint_signers(to_text(backup_.checkpoint().note), backup_.keys());
     text += "the backup was signed with key " + key_id_text(signers.front()) + "\n";
     text += "the first start will record this restore in the ledger, for auditors\n";
-    text += told_of_erasures_ + (is_other_log_ ? "" : told_of_webhooks(data_));
+    if (!is_other_log_) text += told_of_webhooks(data_);
     if (is_other_log_)
         text += "this is now a separate ledger, no longer " + backup_.keys().front().name +
                 "; its verifier key is:\n" + to_text(signing_->current.verifier()) + "\n";

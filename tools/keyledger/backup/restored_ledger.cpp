@@ -3,6 +3,7 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/log/tree_rows.hpp"
+#include "ledger/proof/checkpoint.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "projections/history/history.hpp"
@@ -97,8 +98,8 @@ Result<void, Failure> make_shorter_ledger(const EventLog& from, std::uint64_t en
     return {};
 }
 
-Result<TreeHead, Failure> make_other_log(const std::string& directory, const VerifierKey& before,
-                                         const VerifierKey& after) {
+Result<void, Failure> make_other_log(const std::string& directory, const VerifierKey& before,
+                                     const VerifierKey& after) {
     auto opened =
         TRY(or_failure(open_in(directory, OpenOptions::Mode::existing), ExitCode::integrity));
     RocksdbLog& log = *opened;
@@ -110,11 +111,15 @@ Result<TreeHead, Failure> make_other_log(const std::string& directory, const Ver
     const std::string reason = "restored from a backup as a separate ledger; the first " +
                                std::to_string(log.next_seq()) + " events come from " + before.name;
     const LogKeyRotated rotated{.before = to_text(before), .after = to_text(after)};
-    TRY(or_failure(state_other_key(log, tables, system_clock(), system_random(), rotated, reason),
-                   ExitCode::integrity));
+    return or_failure(
+        state_other_key(log, tables, system_clock(), system_random(), rotated, reason),
+        ExitCode::integrity);
+}
+
+Result<SignedNote, Failure> sign_all_events(const EventLog& log, const SignerKey& key) {
     const auto range = stored_range(log, log.next_seq());
     if (!range) return Failure{"the stored tree can't be read", ExitCode::integrity};
-    return range->head();
+    return sign_checkpoint(range->head(), key);
 }
 
 std::string told_of_webhooks(const std::string& data) {

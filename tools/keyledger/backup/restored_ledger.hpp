@@ -7,7 +7,6 @@
 #include "http/requests/query.hpp"
 #include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
-#include "ledger/proof/merkle_tree.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "ledger/rules/retention_facts.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
@@ -37,10 +36,10 @@ Result<void, Failure> make_shorter_ledger(const EventLog& from, std::uint64_t en
                                           const std::string& directory,
                                           const EventProgress& progress);
 
-// Says in the ledger of `directory` that `after` signs from here on, and not `before`. The tree
-// over all that it holds then, or what is wrong.
-Result<TreeHead, Failure> make_other_log(const std::string& directory, const VerifierKey& before,
-                                         const VerifierKey& after);
+// Says in the ledger of `directory` that `after` signs from here on, and not `before`.
+Result<void, Failure> make_other_log(const std::string& directory, const VerifierKey& before,
+                                     const VerifierKey& after);
+Result<SignedNote, Failure> sign_all_events(const EventLog& log, const SignerKey& key);
 
 // A warning if the ledger in `data` has webhooks; else empty.
 std::string told_of_webhooks(const std::string& data);

@@ -1,6 +1,7 @@
 #include "tools/keyledger/compare/keys_compare.hpp"
 
 #include "http/text/wording.hpp"
+#include "ledger/base/clock.hpp"
 #include "ledger/base/result.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/sign_in.hpp"
@@ -32,7 +33,10 @@ constexpr std::size_t events_sifted_at_once = 1000;
 // batch of shared events, and a binary search finds the point.
 class LossSifter {
 public:
-    LossSifter(Api& api, std::uint64_t newest) : api_(api), newest_(newest) {}
+    LossSifter(Api& api, std::uint64_t newest, std::uint64_t shared_until)
+        : api_(api), newest_(newest) {
+        lost_.shared_until = shared_until;
+    }
 
     bool take(OtherEvent event) {
         if (is_bookkeeping(event.type)) return true;
@@ -126,18 +130,24 @@ private:
     std::optional<ExitCode> failed_;
 };
 
+// Also shows, before a copy is read, that the caller gets in.
+Result<std::uint64_t, ExitCode> newest_event(Api& api) {
+    const HttpAnswer first = api.ask_patiently(api.call("GET", "/v1/workspaces?limit=1"));
+    if (first.status != 200) return api.fail(first);
+    return decimal_number(first.header("X-Ledger-Seq")).value_or(0);
+}
+
 // Finds the events of another copy that the server's ledger lacks.
 // `from` is as for read_other_copy. If it returns an exit code, it has printed the reason.
 Result<LostChanges, ExitCode> find_lost_changes(Api& api, const std::string& from,
                                                 SignedCopy& copy) {
-    const HttpAnswer first = api.ask_patiently(api.call("GET", "/v1/workspaces?limit=1"));
-    if (first.status != 200) return api.fail(first);
-    if (is_edge_copy(from)) return find_lost_at_edge(api, from, copy);
-    LossSifter sifter(api, decimal_number(first.header("X-Ledger-Seq")).value_or(0));
-    const auto take = [&sifter](OtherEvent event) { return sifter.take(std::move(event)); };
-    if (const auto read = read_other_copy(from, take); !read) return say(api.line(), read.error());
+    if (is_edge_copy(from)) {
+        TRY(newest_event(api));
+        return find_lost_at_edge(api, from, copy);
+    }
+    auto lost = TRY(find_lost_events(api, std::bind_front(read_other_copy, from)));
     if (api.line().has("bring-back")) TRY(read_signed_ledger(api, from, copy));
-    return sifter.finish();
+    return lost;
 }
 
 constexpr std::size_t differences_shown_at_once = 1000;
@@ -172,6 +182,23 @@ public:
                 "only the settings and tokens of keys, plans and workspaces are compared; to find "
                 "everything, use a key that has events:read and isn't bound to a workspace",
                 ExitCode::success);
+        compare_all();
+        show_found();
+        if (failed_) return *failed_;
+        return items_.end() ? conclude() : ExitCode::error;
+    }
+
+    // Instead of `run`, for a caller who may do everything and has no key. Shows nothing.
+    Result<LostRestrictions, ExitCode> restrictions() {
+        is_shown_ = false;
+        now_ = system_clock().now();
+        compare_all();
+        if (failed_) return *failed_;
+        return LostRestrictions{std::move(repairs_), std::move(repairable_), std::move(manual_)};
+    }
+
+private:
+    void compare_all() {
         for (const auto& [id, key] : lost_.keys) compare_key(id, key);
         for (const auto& [id, plan] : lost_.plans) compare_plan(id, plan);
         for (const auto& [slug, workspace] : lost_.workspaces) compare_workspace(slug, workspace);
@@ -181,12 +208,8 @@ public:
         }
         if (lost_.identity && lost_.is_exact) compare_identity(*lost_.identity);
         for (const LostEvent& event : lost_.others) list_event(event);
-        show_found();
-        if (failed_) return *failed_;
-        return items_.end() ? conclude() : ExitCode::error;
     }
 
-private:
     bool is_withheld(const LostRecord& lost) const {
         return bound_to_ && lost.workspace != *bound_to_;
     }
@@ -566,7 +589,7 @@ private:
         add_member(item, "manual", json_array(difference.manual));
         add_member(item, "lost", json_array(difference.lost));
         add_member(item, "there", std::move(difference.there));
-        found_.push_back(std::move(item));
+        if (is_shown_) found_.push_back(std::move(item));
         if (found_.size() == differences_shown_at_once) show_found();
         other_losses_ += difference.lost.size();
         if (!difference.manual.empty()) wider_.insert(subject.id);
@@ -574,6 +597,13 @@ private:
             manual_.push_back(subject.kind + " " + subject.id + ": " +
                               joined(difference.manual, ", "));
         if (!difference.has_repair()) return;
+        std::erase_if(difference.missing, [&](const std::string& name) {
+            return std::ranges::contains(difference.manual, name);
+        });
+        repairable_.push_back(subject.kind + " " + subject.id + ": " +
+                              joined(difference.missing, ", ") +
+                              (lost.time.empty() ? "" : " at " + lost.time) + " (seq " +
+                              std::to_string(lost.seq) + ")");
         const JsonValue& patch = difference.repair.patch;
         repairs_.push_back({.turn = subject.turn,
                             .id = subject.id,
@@ -657,7 +687,8 @@ private:
     std::map<std::string, InBothCopies> fetched_;  // by path
     std::vector<JsonValue> found_;                 // not shown yet
     std::vector<PlannedRepair> repairs_;
-    std::vector<std::string> manual_, unbillable_, awaited_edges_;
+    bool is_shown_ = true;
+    std::vector<std::string> repairable_, manual_, unbillable_, awaited_edges_;
     std::set<std::string> wider_;  // the IDs of the records in `manual_`
     UnitsByPayer units_;
     UnitsByPayer orphans_;                            // of payers that this ledger lacks
@@ -669,6 +700,20 @@ private:
 };
 
 }  // namespace
+
+Result<LostChanges, ExitCode> find_lost_events(Api& api, const ReadOtherCopy& read,
+                                               std::uint64_t shared_until) {
+    const std::uint64_t newest = TRY(newest_event(api));
+    LossSifter sifter(api, newest, shared_until);
+    const auto take = [&sifter](OtherEvent event) { return sifter.take(std::move(event)); };
+    if (const auto done = read(take); !done) return say(api.line(), done.error());
+    return sifter.finish();
+}
+
+Result<LostRestrictions, ExitCode> find_lost_restrictions(Api& api, LostChanges lost) {
+    const SignedCopy unused;
+    return Comparison(api, std::move(lost), unused).restrictions();
+}
 
 ExitCode compare_keys(Api& api) {
     if (api.line().has("bring-back") && !api.line().has("revoke"))

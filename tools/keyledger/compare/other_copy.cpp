@@ -19,16 +19,6 @@ namespace {
 constexpr std::size_t read_bytes_at_once = std::size_t{1024} * 1024;
 constexpr std::size_t exported_line_bytes_max = std::size_t{64} * 1024 * 1024;
 
-OtherEvent other_event_of(Event event) {
-    OtherEvent other{event.envelope.seq, std::string(type_name(event.body)), {}};
-    other.document = [kept = std::move(event)] {
-        std::string text;
-        append_event(text, kept, {});
-        return parse_answer(text);
-    };
-    return other;
-}
-
 Result<void, Failure> read_other_directory(const std::string& data, const TakeOtherEvent& take) {
     TRY(require_ledger(data, Access::read));
     if (const auto irregular = irregular_in(data)) return Failure{*irregular, ExitCode::integrity};
@@ -126,6 +116,16 @@ Result<void, Failure> read_other_export(const std::string& name, const TakeOther
 }
 
 }  // namespace
+
+OtherEvent other_event_of(Event event) {
+    OtherEvent other{event.envelope.seq, std::string(type_name(event.body)), {}};
+    other.document = [kept = std::move(event)] {
+        std::string text;
+        append_event(text, kept, {});
+        return parse_answer(text);
+    };
+    return other;
+}
 
 Result<void, Failure> read_other_copy(const std::string& from, const TakeOtherEvent& take) {
     std::error_code error;

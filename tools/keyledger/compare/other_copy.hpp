@@ -3,6 +3,7 @@
 
 #include "http/json/json_document.hpp"
 #include "ledger/base/result.hpp"
+#include "ledger/rules/event.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <cstdint>
@@ -19,6 +20,7 @@ struct OtherEvent {
     // copies, so nobody asks for theirs.
     std::function<std::optional<JsonValue>()> document;
 };
+OtherEvent other_event_of(Event event);
 
 // Returns false to stop the reading.
 using TakeOtherEvent = std::function<bool(OtherEvent)>;

@@ -23,7 +23,7 @@ class Repairer {
 public:
     Repairer(Api& api, const std::string& request_id) : api_(api), request_id_(request_id) {}
 
-    ExitCode run(std::vector<PlannedRepair> repairs) {
+    void run(std::vector<PlannedRepair> repairs) {
         const auto is_batched = [](const PlannedRepair& planned) {
             return planned.turn == RepairTurn::key && planned.repair.ends;
         };
@@ -38,6 +38,11 @@ public:
         std::erase_if(repairs, is_batched);
         std::ranges::stable_sort(repairs, {}, &PlannedRepair::turn);
         for (const PlannedRepair& planned : repairs) repair_one(planned);
+    }
+
+    bool has_restricted_all() const { return failures_ == made_up_for_; }
+
+    ExitCode summarize() const {
         return api_.fail(grouped(revoked_) + " revoked" +
                              (restricted_ > 0 ? ", " + grouped(restricted_) + " restricted" : ""),
                          worst_);
@@ -81,6 +86,7 @@ private:
 
     void restrict_key(const std::string& path, const PlannedRepair& planned) {
         const Repair& repair = planned.repair;
+        const std::size_t failures_before = failures_;
         bool suspends = repair.suspends;
         // The server refuses some values, such as an expiry before the key's start.
         if (!repair.patch.items.empty()) suspends |= send("PATCH", path, repair.patch) == 400;
@@ -91,8 +97,10 @@ private:
         }
         if (repair.scopes)
             suspends |= send("PUT", path + "/scopes", body_with("scopes", *repair.scopes)) == 400;
-        if (suspends && send("POST", path + ":suspend") == 200)
+        if (suspends && send("POST", path + ":suspend") == 200) {
             api_.fail(planned.id + " is suspended", ExitCode::success);
+            made_up_for_ += failures_ - failures_before;
+        }
         if (!repair.ended_versions.empty()) end_older_tokens(path, repair);
         if (!repair.current_token_end) return;
         const Timestamp now = server_time_at(api_.ask(api_.call("GET", "/livez")));
@@ -160,13 +168,23 @@ private:
     const std::string& request_id_;
     std::string etag_;
     std::size_t revoked_ = 0, restricted_ = 0, failures_ = 0;
+    std::size_t made_up_for_ = 0;  // failures, by a suspension
     ExitCode worst_ = ExitCode::success;
 };
 
 }  // namespace
 
 ExitCode run_repairs(Api& api, std::vector<PlannedRepair> repairs, const std::string& request_id) {
-    return Repairer(api, request_id).run(std::move(repairs));
+    Repairer repairer(api, request_id);
+    repairer.run(std::move(repairs));
+    return repairer.summarize();
+}
+
+bool repair_silently(Api& api, std::vector<PlannedRepair> repairs) {
+    const std::string request_id = repair_request_id;
+    Repairer repairer(api, request_id);
+    repairer.run(std::move(repairs));
+    return repairer.has_restricted_all();
 }
 
 Timestamp server_time_at(const HttpAnswer& answer) {

@@ -35,6 +35,8 @@ struct PlannedRepair {
 
 // Continues after a failure, and prints what failed and how much was done.
 ExitCode run_repairs(Api& api, std::vector<PlannedRepair> repairs, const std::string& request_id);
+// The same without the summary. Returns false if anything still allows more than the other copy.
+bool repair_silently(Api& api, std::vector<PlannedRepair> repairs);
 
 // The server's time at an answer, rounded up.
 Timestamp server_time_at(const HttpAnswer& answer);

@@ -1,25 +1,16 @@
 #include "tools/keyledger/offline/export_api.hpp"
 
-#include "http/application.hpp"
-#include "http/forward/check_forwarder.hpp"
-#include "http/hashes/hash_search.hpp"
-#include "http/jobs/job_stream.hpp"
 #include "ledger/log/format_row.hpp"
 #include "projections/history/archived_uses.hpp"
 #include "projections/integrity/hidden_changes.hpp"
 #include "projections/replay/replay.hpp"
 #include "projections/tables/index_feed.hpp"
-#include "replication/commit/closed_commit_log.hpp"
 #include "replication/retention/details_remover.hpp"
 #include "tools/keyledger/offline/export_gap.hpp"
+#include "tools/keyledger/offline/local_node.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/io_context.hpp>
-#include <spdlog/logger.h>
-
 #include <algorithm>
-#include <exception>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
@@ -109,47 +100,17 @@ struct ExportApi::Ledger {
     std::optional<ArchivedPart> archived;
 };
 
-// The parts that handlers are given. Those that write are never started.
+// Its time stands still.
 struct ExportApi::Node final : Clock {
     Node(Ledger& of, const ExportView& view, PublishedCheckpoint published)
-        : log(of.log),
-          tables(of.tables),
-          history(of.history),
-          time(std::max(view.now, tables.ledger_time()) + Duration(1)),
-          keys(std::make_shared<const HeldKeys>(HeldKeys{nullptr, view.keys})),
-          signer(log, tables, keys, *this, {}, std::move(published), {}) {
-        sequencer.refuse_all();
-        if (of.seal.heads) sealer.adopt(of.seal);
+        : time(std::max(view.now, of.tables.ledger_time()) + Duration(1)),
+          local(of.log, of.tables, of.history, *this, view.keys, std::move(published)) {
+        if (of.seal.heads) local.adopt(of.seal);
     }
     Timestamp now() const override { return time; }
 
-    EventLog& log;
-    Tables& tables;
-    const History& history;
     const Timestamp time;
-    LogKeys keys;
-    CheckpointSigner signer;
-    spdlog::logger logger{"export"};
-    boost::asio::io_context idle{1}, requests{1};
-    AppliedSignal signal{tables};
-    UseBatcher uses{1, UsageDetail::folded};
-    ClosedCommitLog closed;
-    Sequencer sequencer{idle, log, closed, tables, uses, *this, system_random(), logger, {}, {}};
-    HeadSealer sealer{log, tables, sequencer, {}, {}};
-    const Checker checker{tables, &history, uses, sequencer.purses(), *this, 1};
-    const CallerTrust trust{{{}, {}}};
-    const PortalSessions portals{checker, keys};
-    NodeCommitter committer{sequencer};
-    NodeRehasher rehasher{sequencer};
-    const Authenticator authenticator{checker, trust, committer, portals};
-    OldHashes hashes{tables, rehasher};
-    DataPlane data{checker, trust, authenticator, committer, hashes, 1};
-    HistoryThread reader{"history", Pace::busy};
-    AdminDoor door{tables,  history,         sequencer, authenticator,
-                   checker, system_random(), reader,    hashes};
-    const ProofSources proofs{log, signer, sealer, keys};
-    const BackupSources no_backups{nullptr, {}, signer, keys, reader, {}, false};
-    Application application{tables, signal, data, door, proofs, no_backups, portals, {}};
+    LocalNode local;
 };
 
 ExportApi::ExportApi() : ApiCalls({.attempts = 1}) {}
@@ -200,27 +161,10 @@ void ExportApi::warn(const std::string& warning) const {
 
 HttpAnswer ExportApi::send(const HttpCall& call) {
     if (call.target == "/checkpoint") return {200, {}, checkpoint_, {}};
-    std::vector<Header> headers;
-    headers.reserve(call.headers.size());
-    for (const HttpHeader& header : call.headers) headers.push_back({header.name, header.value});
-    Request request;
-    request.target = call.target;
-    request.path = request.target.substr(0, request.target.find('?'));
-    request.query = request.target.substr(std::min(request.path.size() + 1, call.target.size()));
-    request.headers = headers;
-    const Caller reader{.outcome = Outcome::valid,
-                        .is_admin = true,
-                        .authority = {{}, {"*"}, caller_.bound_workspace}};
-    Response response;
-    boost::asio::co_spawn(node_->requests, node_->application.read_as(reader, request, response),
-                          [](const std::exception_ptr& failure) {
-                              if (failure) std::rethrow_exception(failure);
-                          });
-    node_->requests.restart();
-    node_->requests.run();
+    HttpAnswer answer = node_->local.answer(call, caller_.bound_workspace);
     if (const auto status = ledger_->log.status(); !status)
         return failed_answer(status.error().what);
-    return answer_for_job(response);
+    return answer;
 }
 
 }}  // namespace keyledger::tools

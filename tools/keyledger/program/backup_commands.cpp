@@ -51,6 +51,12 @@ constexpr CommandFlag restore_flags[] = {
     {"until", "SEQ|TIME",
      "Restore only up to this event or time; in a bucket, from the first backup that contains it, "
      "or else the newest"},
+    repeatable({"with", "DIR|FILE",
+                "Newer copy whose restrictions and erasures to repeat: a data directory, a backup, "
+                "an export or a light edge's feed; may be repeated"}),
+    {"undo-restrictions", "",
+     "Only list the newer copies' revocations and other restrictions, to undo a mistaken one; "
+     "erasures are still repeated"},
     only_once({"erasures", "FILE",
                "Erase personal data again that was erased after the backup: `erasures list "
                "--for-restore`"}),
@@ -123,8 +129,10 @@ constexpr CommandRow rows[] = {
          "the\n"
          "directory already holds a ledger. Without a signing key you can verify the restored\n"
          "ledger, but not serve it: give --log-key here, or `serve --signing-key` later.\n\n"
-         "Changes made after the backup are lost. If the original ledger continued after the "
-         "backup,\n"
+         "Changes made after the backup are lost, but the command repeats the restrictions and\n"
+         "erasures of every newer copy: the events that --until omits, later backups in the\n"
+         "bucket, the ledger beside --log-key, and --with. It lists what it can't repeat.\n\n"
+         "If the original ledger continued after the backup,\n"
          "the restored one is a fork of it, and anyone with a later checkpoint will detect that.\n"
          "--origin avoids this: it makes a separate ledger with its own name and key, and records\n"
          "that in the ledger. If --until cuts off events that the backup's checkpoint covers, the\n"
@@ -163,8 +171,8 @@ constexpr CommandRow rows[] = {
          "writes,\n"
          "or in a copied image. A backup may have more events. The command keeps everything "
          "written\n"
-         "before the damage, verifies it against the newest checkpoint, lists the lost events, "
-         "and\n"
+         "before the damage, verifies it against the newest checkpoint, lists the lost events,\n"
+         "repeats the restrictions and erasures among those that it can read, and\n"
          "moves the damaged files to DIR/damaged-TIME. If signed events are lost, the result is a\n"
          "separate ledger.\n\n"
          "--lost-log-key is for a single node that lost log.key and all copies of it. Nobody can "
