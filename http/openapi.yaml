@@ -30,7 +30,7 @@ info:
       repeat the request with the same key.
     - **Revisions.** With `If-Match: "REVISION"`, or `revision` in the body, a change gets 412 if the record has
       changed since you read it.
-    - **Warnings.** A change that may move money unexpectedly has a header `X-Keyledger-Warning: CODE: TEXT` for each
+    - **Warnings.** A change with an unexpected effect has a header `X-Keyledger-Warning: CODE: TEXT` for each
       warning. After five, the code `more` counts the rest. With `"refuseWarnings": true` in the body, it gets 409.
     - **Clusters.** Any node takes any request. To read your own write on another node, send its `X-Ledger-Seq` as
       `X-Ledger-At-Least`, or send `latest`. A node that may lack a revocation returns 503 `stale`.
@@ -2401,6 +2401,11 @@ paths:
       parameters:
         - $ref: '#/components/parameters/asOfParam'
         - $ref: '#/components/parameters/listHealthParam'
+        - name: renewal
+          in: query
+          description: Adds `expiryRenews`, which is read from the key's history.
+          schema:
+            type: boolean
       responses:
         '200':
           description: The key, now or as of `asOf`.
@@ -2562,6 +2567,9 @@ paths:
 
         Without a grace period, all older tokens stop working immediately, including those that are in an earlier
         grace period. A new grace period never extends an earlier one, but shortens it if it ends sooner.
+
+        No old token outlives the expiry that the key had. If that cuts the grace period short, `validUntil` shows the
+        real end, and the response has the warning `grace_cut_short`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -4551,7 +4559,8 @@ paths:
       summary: Replace a webhook's secret
       description: |
         Scopes `workspaces:write` and `events:read`. During the grace period each request is signed with the new
-        and the replaced secret. Any earlier secret ends at once.
+        and the replaced secret. As with keys, earlier secrets keep their grace periods, unless this one ends sooner.
+        At most 32 secrets sign.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -5445,15 +5454,15 @@ paths:
         a `grace` of up to the workspace's `portal.maxGrace`. With the right `origins`, they also choose the
         `allowedOrigins` of a new key, and can replace those of a key that has some. If the owner is a customer, or
         becomes one through `defaultPlan`, new keys have the customer's limits, and the session's are ignored. A
-        closed customer gets no session (409), nor does any other owner under `requireCustomer`.
+        closed customer gets no session (409), nor does any other owner if `requireCustomer` is true.
 
         Any other owner can list, rotate and revoke keys. They get a new or revived key only if it escapes no limit,
         and otherwise 409 `adoption_required`. A quota, a key's rate limit, a plan, an account, `allowedIps`, a
         suspension and an expiry that you gave count as limits, in every environment, and also after the owner has
         revoked the key. So do origins, unless the session has the right `origins`, or the owner has a key without any
         in that environment. A session for such an owner gets the same 409 if it has `account`, `plan`,
-        `billingAnchor`, `quota` or `rateLimit`. Without `defaultPlan` and `requireCustomer`, the keys of an unknown or
-        erased owner have no limits but their environment's.
+        `billingAnchor`, `quota` or `rateLimit`. If `requireCustomer` lets an unknown or erased owner have keys, and
+        `defaultPlan` isn't set, those keys have no limits but their environment's.
 
         A customer never sees their record's ID, name or metadata. Other owners see up to four meters. A rotation
         that revives a key that expired under `maxKeyLifetime` also needs the right `create`.
@@ -6346,7 +6355,7 @@ paths:
       summary: Replace an edge group's token
       description: |
         Scope `cluster:write`, and an unrestricted caller, as for a new group. The replaced token works during the
-        grace period. Any earlier token ends at once.
+        grace period. Any earlier token ends at once, with the warning `older_token_ended`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -10491,8 +10500,9 @@ components:
           type: [boolean, 'null']
           x-omitempty: true
           description: |
-            Checks and charges of its keys cost 0, and no quota applies to them. They are still recorded and
-            rate-limited. The checks show no quota and get no receipt. Earlier usage keeps its cost. `PATCH` and `PUT`
+            Checks and charges of its keys cost 0, no quota applies to them, and giving such a key one gets 400.
+            They are still recorded and rate-limited.
+            The checks show no quota and get no receipt. Earlier usage keeps its cost. `PATCH` and `PUT`
             keep the setting if an environment omits it, but `keyledger apply` switches it off. Responses omit it
             unless it is true.
     ScopeEntry:
@@ -10636,8 +10646,10 @@ components:
             The workspace `system` can't have it.
 
             When you create, import or update a key, a later `expiresAt` is rejected with 400, and a missing or null
-            one becomes the latest time allowed. Removing an expiry is rejected if that time has passed. If a key
-            expires at the latest time allowed, a rotation moves its expiry forward, but doesn't extend the old token.
+            one becomes the latest time allowed. Removing an expiry is rejected if that time has passed. If a key's
+            expiry was the latest allowed when it was set, a rotation renews it to today's maximum, or removes it if
+            there is none. That doesn't extend the old token. Any other expiry stays, with the warning
+            `outlives_maximum` if it is too late.
 
             Existing keys keep their expiry, or their lack of one, until you change it. A `PATCH` that repeats a key's
             expiry changes nothing, but `keys:update` always applies the maximum.
@@ -10678,8 +10690,14 @@ components:
           x-omitempty: true
         requireCustomer:
           description: |
-            If true, creating a key or changing its owner is refused unless the key then belongs to a customer. This
-            keeps a mistyped owner from getting a key without a plan. Omitted if false.
+            Keeps a mistyped owner from getting a key that has no plan and is on no statement. It applies when you
+            create or import a key, or change its owner.
+
+            - Omitted: once the workspace has customers, a key's owner must be one. Keys without an owner are allowed.
+            - `true`: every key must belong to a customer.
+            - `false`: any owner is allowed. Workspaces from before ledger format 8 have this in place of the default.
+
+            `PUT` and `keyledger apply` keep `false` if they omit the field. `null` restores the default.
           type: [boolean, 'null']
           x-omitempty: true
         suspendUnusedAfter:
@@ -11370,7 +11388,7 @@ components:
             When the token stopped or will stop working, because a rotation replaced it. Null for the current token.
           $ref: '#/components/schemas/TimeOrNull'
         lastUsedAt:
-          description: The time of the newest allowed check with this token. It is ignored if you send it back.
+          description: The time of this token's last use, as for the key. It is ignored if you send it back.
           $ref: '#/components/schemas/TimeOrNull'
     Key:
       type: object
@@ -11446,9 +11464,15 @@ components:
           description: When the key was revoked. Null if it isn't revoked.
         lastUsedAt:
           description: |
-            The time of the newest allowed check. Null if there was none. It is also null in the responses of a light
-            edge, which doesn't receive the checks that other nodes answer.
+            The time of the newest check that was allowed, or denied only by a rate limit or quota. Null if there was
+            none. It is also null in the responses of a light edge,
+            which doesn't receive the checks that other nodes answer.
           $ref: '#/components/schemas/TimeOrNull'
+        expiryRenews:
+          type: boolean
+          description: |
+            Only with `renewal=true`: whether `expiresAt` came from the workspace's `maxKeyLifetime`, so that a rotation
+            renews it.
         usesAsOf:
           description: |
             Only with `asOf`, if the retention rule has removed the details of checks from that time: `lastUsedAt`
@@ -14681,7 +14705,7 @@ components:
                 description: The key's owner. Null if it has none, or if it was erased.
               lastUsedAt:
                 $ref: '#/components/schemas/TimeOrNull'
-                description: The time of the key's newest allowed check. Null if there was none.
+                description: The time of the key's last use, as in `Key`. Null if there was none.
               usesLast24h:
                 $ref: '#/components/schemas/UsageCounts'
                 description: The key's checks in the last 24 hours, which show whether somebody still depends on it.
@@ -14779,7 +14803,7 @@ components:
                 enum: [key, token, null]
               lastUsedAt:
                 description: |
-                  The time of the key's newest allowed check. Null if there was none, or if the token matches no key.
+                  The time of the key's last use, as in `Key`. Null if there was none, or if the token matches no key.
                 $ref: '#/components/schemas/TimeOrNull'
               usesLast24h:
                 description: The key's checks in the last 24 hours. Null if the token matches no key.
@@ -15430,14 +15454,9 @@ components:
           minimum: 1
         lastUsedAt:
           $ref: '#/components/schemas/TimeOrNull'
-          description: The time of the key's newest allowed check. Null if there was none.
+          description: The time of the key's last use, as in `Key`. Null if there was none.
         beforeImport:
           $ref: '#/components/schemas/KeyPast'
-        lastLimitedAt:
-          description: >-
-            The last check since `lastUsedAt` that only a rate limit or quota denied. If only its day
-            is known, the latest possible time.
-          $ref: '#/components/schemas/Time'
         createdBy:
           description: Who created the key.
           oneOf:
@@ -16733,7 +16752,7 @@ components:
               description: The ID of the key or account.
             lastUsedAt:
               $ref: '#/components/schemas/TimeOrNull'
-              description: The time of the newest allowed check. Null if there was none.
+              description: The time of the key's last use, as in `Key`. Null if there was none.
             detailsFrom:
               description: |
                 Buckets before this time were removed by the retention rule, and are not in the sum. Request buckets
@@ -18233,6 +18252,7 @@ components:
                  review_not_found, review_closed, review_incomplete, review_not_signed, review_too_large,
                  too_many_reviews, not_in_review, person_required, own_request, rules_widened,
                  too_many_edges, edge_not_found, edge_not_silent, edge_too_old, edge_run_ended, edge_refused,
+                 free_environment,
                  is_identity, person_exists, not_a_workload, not_an_admin_key, unknown_issuer, audience_reserved,
                  no_role, groups_overage, person_blocked, workload_blocked, claim_mismatch, too_many_exchanges,
                  blocked_by_stronger, caller_descends, ends_caller, not_an_administrator,
@@ -18258,7 +18278,8 @@ components:
                 type: string
                 description: |
                   One of `limit_raised`, `exception_kept`, `limit_removed`, `period_differs`, `meter_removed`,
-                  `quota_ignored` and `overage_unreachable`. Later versions may add more.
+                  `grace_cut_short`, `outlives_maximum`, `older_token_ended`,
+                  and `overage_unreachable`. Later versions may add more.
               arguments:
                 type: array
                 description: The names and numbers that `detail` mentions, in that order.

@@ -395,16 +395,18 @@ class Billing(CustomerCase):
 
 
 class NewWorkspace(JobCase):
-    def test_its_first_key_gets_a_customer(self):
+    def test_a_key_for_a_new_owner_gets_a_customer(self):
         job, path = self.job(), "/v1/workspaces/bakery"
         page = job.page
         page.goto(f"{self.url}#/workspaces/new")
         job.fill("Name", "Bakery")
         page.get_by_label("prefix").fill("bk")
-        expect(page.get_by_label("must belong to a customer")).to_be_checked()
+        expect(page.get_by_label("Owners of new keys")).to_have_value("")
         self.screenshot(page, "workspace-new")
         job.click("button", "Create workspace")
         expect(page.get_by_text("Bakery was created.")).to_be_visible()
+        self.assertNotIn("requireCustomer", self.root.get(path).json)
+        self.root.put(f"{path}/customers/cus_0", {})
         page.goto(f"{self.url}#/keys/new?workspace=bakery")
         job.fill("Owner", "cus_1")
         job.fill("Name", "first")
@@ -421,10 +423,10 @@ class NewWorkspace(JobCase):
         self.root.post(f"{path}/plans", {"slug": "free", "name": "Free"})
         page.goto(f"{self.url}#/workspaces/bakery")
         job.select("Default plan", "Free")
-        job.click("checkbox", "Every new key must belong to a customer")
+        job.select("Owners of new keys", "Anybody")
         job.click("button", "Save changes")
         eventually(lambda: self.root.get(path).json.get("defaultPlan") == "free")
-        self.assertNotIn("requireCustomer", self.root.get(path).json)
+        self.assertIs(self.root.get(path).json["requireCustomer"], False)
         self.assert_quiet()
 
 

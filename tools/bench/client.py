@@ -88,6 +88,7 @@ def make_workspace(root, rate_limit=RATE_LIMIT, **more):
         "prefix": "bn",
         "environments": [{"name": "live", "tag": "live", "rateLimit": rate_limit}],
         "scopes": [{"name": name} for name in SCOPES],
+        "requireCustomer": False,  # the same workspace has keys with and without customers
     }
     root.ask("POST", "/v1/workspaces", document | more, wanted=201)
 

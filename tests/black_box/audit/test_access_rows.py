@@ -58,7 +58,7 @@ class Seen:
 class RowWorld:
     def __init__(self, case, seed):
         self.case, self.pick = case, random.Random(seed).choice
-        self.home = case.workspace()
+        self.home = case.workspace(requireCustomer=False)
         self.base = f"/v1/workspaces/{self.home}"
         self.authors = [case.admin(["*"]) for _ in range(3)]
         self.probed = f"/v1/keys/{case.key(case.workspace()).id}"

@@ -42,6 +42,13 @@ class Offline(LedgerCase):
         case.act(cls.first.id, "rotate")
         case.used(cls.first.id, {"valid": 1})
         case.act(cls.first.id, "revoke", {"reason": "leaked"})
+        customer = f"/v1/workspaces/{cls.home}/customers/bo"
+        case.expect(cls.root.put(customer, {}), 201)
+        cls.member = case.key(cls.home, owner="bo")
+        cls.member_statuses = {
+            cls.root.post(f"{customer}:{action}", {}).seq: status
+            for action, status in (("suspend", "suspended"), ("resume", "active"))
+        }
         cls.documents = {
             key.id: {
                 event["seq"]: case.document(key.id, f"?asOf={event['seq']}")
@@ -66,6 +73,12 @@ class Offline(LedgerCase):
 
     def lines(self, *arguments):
         return [json.loads(line) for line in self.audit(*arguments).stdout.splitlines()]
+
+    def test_a_replayed_key_has_the_status_that_its_customer_imposes(self):
+        for seq, status in self.member_statuses.items():
+            (told,) = self.lines("replay", "--until", seq, "--id", self.member.id)
+            self.assertEqual(told["status"], status)
+            self.assertEqual("accountSuspendedAt" in told, status == "suspended")
 
     def test_keys_are_replayed_as_the_server_told_them(self):
         for key in (self.first, self.second):
@@ -117,8 +130,17 @@ class Offline(LedgerCase):
         room.mkdir()
         for form in ("ndjson", "tiles"):
             with self.subTest(form):
-                result = run_with_file_limit(1024, "audit", "export", "--data", self.server.data,
-                                             "--format", form, "--to", room / "history")
+                result = run_with_file_limit(
+                    1024,
+                    "audit",
+                    "export",
+                    "--data",
+                    self.server.data,
+                    "--format",
+                    form,
+                    "--to",
+                    room / "history",
+                )
                 self.assertEqual(result.returncode, 1, result.stderr)
                 self.assertIn("File too large", result.stderr)
                 self.assertEqual(list(room.iterdir()), [])

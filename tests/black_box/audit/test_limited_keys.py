@@ -70,7 +70,7 @@ class Limited(LimitedCase, EdgeCase):
         terms = {"name": "Q1", "workspace": self.home, "dueAt": "7d"}
         review = self.expect(self.root.post("/v1/reviews", terms), 201)
         items = self.expect(self.root.get(f"/v1/reviews/{review['id']}/items"))["items"]
-        self.assertEqual({item["keyId"] for item in items if "lastLimitedAt" in item}, limited)
+        self.assertEqual({item["keyId"] for item in items if not item["lastUsedAt"]}, unused)
         self.clock.move(91 * DAY)
         self.assertEqual(self.unused_counts(), (6, 6))
 

@@ -229,6 +229,7 @@ class Walk:
             ("strict", {"emptyScopes": "all", "maxKeyLifetime": "20m"}),
         ):
             body = {"slug": slug, "name": slug, "prefix": slug, "environments": ENVIRONMENTS}
+            body["requireCustomer"] = False  # one of the owners never becomes a customer
             request = Request(self.operations["createWorkspace"], {}, body | settings | DERIVING)
             yield from self.take_step(self.root, request)
             for plan, limit in zip(PLANS, (3, 8), strict=False):

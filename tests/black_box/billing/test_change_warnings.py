@@ -136,18 +136,8 @@ class Requests(WarningCase):
             expected = f"overage_unreachable sold {other}" if other else ""
             self.expect_all(("POST /plans", {"slug": f"p{number}"} | plan, expected))
 
-    def test_a_removed_meter_and_a_quota_in_a_free_environment(self) -> None:
-        key = {"name": "a key", "environment": "test", "scopes": []}
-        item = key | {"digest": "sha256:" + "ab" * 32, "quota": month(5)}
-        free = f"PATCH /v1/keys/{self.key(self.slug, environment='test').id}"
-        self.expect_all(
-            ("PATCH ", {"meters": {"texts": None, "calls": {}}}, "meter_removed texts"),
-            ("POST /keys", key | {"quota": month(5)}, "quota_ignored test"),
-            ("POST /keys", key | {"quota": month(5), "environment": "live"}, ""),
-            ("POST /keys:import", {"items": [item], "dryRun": True}, "quota_ignored test"),
-            (free, {"quota": month(5)}, "quota_ignored test"),
-            (free, {"name": "another"}, ""),
-        )
+    def test_a_removed_meter(self) -> None:
+        self.expect_all(("PATCH ", {"meters": {"texts": None, "calls": {}}}, "meter_removed texts"))
 
     def test_other_refusals_come_first_and_the_text_is_translated(self) -> None:
         removal = {"meters": {"emails": None}} | ASK

@@ -164,6 +164,7 @@ class Statements(MeterCase):
         self.assertEqual(self.left(), -10)
 
     def test_what_an_adopted_quota_had_covered_takes_no_credits_later(self) -> None:
+        self.expect(self.root.patch(self.home, {"requireCustomer": False}))
         key = self.key(self.slug, owner="bob", quota={"limit": 100, "window": "month"})
         self.assertEqual(self.code(key.token, cost=80), "valid")
         self.put("bob")

@@ -269,7 +269,7 @@ class Parity(ClusterCase):
     def setUp(self) -> None:
         self.leader = self.cluster.wait_for_leader()
         self.root = self.enterContext(contextlib.closing(self.leader.root()))
-        self.slugs = [self.workspace(self.leader) for _ in range(2)]
+        self.slugs = [self.workspace(self.leader, requireCustomer=False) for _ in range(2)]
 
     def read(self, path: str) -> Answer:
         answer = settled(self.root.get, path)  # 503 while the node builds its usage index

@@ -13,7 +13,7 @@ PREMIUM = ["premium:read"]
 
 class PlanScopes(CustomerCase):
     def setUp(self) -> None:
-        self.home = self.workspace(emptyScopes="all", **DERIVING)
+        self.home = self.workspace(emptyScopes="all", requireCustomer=False, **DERIVING)
         self.path = f"/v1/workspaces/{self.home}"
         for plan in ({"slug": "free", "scopes": BASIC}, {"slug": "pro"}):
             self.expect(self.root.post(f"{self.path}/plans", {"name": "A plan"} | plan), 201)

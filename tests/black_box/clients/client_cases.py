@@ -87,7 +87,7 @@ class DriverCase:
     def setUp(self):
         self.proxy.to_lose = 0
         if not self.shared:
-            self.workspace(slug="acme")
+            self.workspace(slug="acme", requireCustomer=False)
             type(self).shared = self.start_driver({})
             self.addClassCleanup(self.shared.close)
 

@@ -27,7 +27,7 @@ class RestoreCase(EdgeCase):
     root: Any
 
     def setUp(self) -> None:
-        self.home = self.workspace(onStale="serve", staleFor="1h")
+        self.home = self.workspace(onStale="serve", staleFor="1h", requireCustomer=False)
         self.path = f"/v1/workspaces/{self.home}"
         self.backup = self.server.directory / self.home
 

@@ -81,6 +81,11 @@ def away_from_midnight():
     away_from_turn(DAY, 30 * PATIENCE)
 
 
+def staying_in(format):
+    """What a workspace must state, so that a ledger of that format doesn't move to format 8."""
+    return {"requireCustomer": False} if format in (6, 7) else {}
+
+
 def usage_counts(usage):
     """The sum of the buckets, by outcome. A bucket has its counts in an object or as own fields."""
     sums = collections.Counter()
@@ -204,7 +209,7 @@ class LedgerCase(unittest.TestCase):
             "prefix": "hr",
             "environments": [{"name": "live", "tag": "live"}, {"name": "test", "tag": "test"}],
         }
-        document.update(fields)
+        document |= staying_in(self.format) | fields
         self.expect(self.root.post("/v1/workspaces", document), 201)
         return document["slug"]
 

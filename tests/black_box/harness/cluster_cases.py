@@ -3,7 +3,7 @@
 import secrets
 import unittest
 
-from harness.cases import Key, away_from_midnight, logs_on_failure, numbers
+from harness.cases import Key, away_from_midnight, logs_on_failure, numbers, staying_in
 from harness.cluster import STEADY_ELECTION, Cluster, patient, settled
 
 
@@ -40,12 +40,12 @@ class ClusterCase(unittest.TestCase):
         self.assertEqual(answer.status, status, answer)
         return answer.json if answer.body else None
 
-    def workspace(self, node):
+    def workspace(self, node, **fields):
         def create():
             slug = f"ws-{next(numbers)}-{secrets.token_hex(3)}"
             environments = [{"name": "live", "tag": "live"}]
             body = {"slug": slug, "name": "T", "prefix": "hr", "environments": environments}
-            return node.root().post("/v1/workspaces", body)
+            return node.root().post("/v1/workspaces", body | staying_in(self.format) | fields)
 
         return self.expect(created(node, create), 201)["slug"]
 

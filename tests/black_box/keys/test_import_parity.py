@@ -99,7 +99,7 @@ def comparable(value):
 
 class ImportParity(MovedClockCase):
     def setUp(self):
-        self.homes = [f"/v1/workspaces/{self.workspace()}" for _ in range(2)]
+        self.homes = [f"/v1/workspaces/{self.workspace(requireCustomer=False)}" for _ in range(2)]
         for home in self.homes:
             for slug, quota in PLANS.items():
                 self.expect(self.root.post(f"{home}/plans", {"slug": slug, "quota": quota}), 201)

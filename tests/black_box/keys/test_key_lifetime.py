@@ -4,6 +4,7 @@ import re
 
 from harness.cases import rfc3339, seconds_of
 from harness.moved_clock import DAY
+from harness.terminal import TerminalCase
 from limits.limit_cases import LimitCase, once
 
 TIME = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+Z")
@@ -15,7 +16,7 @@ def lifetime(document):
     return round(seconds_of(document["expiresAt"]) - seconds_of(newest), 3)
 
 
-class MaxKeyLifetime(LimitCase):
+class MaxKeyLifetime(LimitCase, TerminalCase):
     def setUp(self):
         self.home = self.workspace(maxKeyLifetime="90d")
         self.path = f"/v1/workspaces/{self.home}"
@@ -84,6 +85,35 @@ class MaxKeyLifetime(LimitCase):
         self.assertEqual(self.rotated(shorter)["expiresAt"], shorter.document["expiresAt"])
         self.assertEqual(self.life(shorter.id), ["KeyCreated", "KeyRotated"])
         self.assertEqual(lifetime(self.patch(shorter, expiresAt=None)), 90 * DAY)
+
+    def test_an_expiry_from_an_earlier_maximum_is_renewed_to_todays(self):
+        key, chosen = self.key(self.home), self.key(self.home, expiresAt="30d")
+        for days in (30, 180, 60):
+            self.expect(self.root.patch(self.path, {"maxKeyLifetime": f"{days}d"}))
+            copy, dated = (self.one("keys", "create", "--like", one.id) for one in (key, chosen))
+            self.assertEqual(lifetime(copy["key"]), days * DAY)
+            self.assertEqual(lifetime(self.rotated(key)), days * DAY)
+            for document in (dated["key"], self.rotated(chosen)):
+                self.assertEqual(document["expiresAt"], chosen.document["expiresAt"])
+        self.expect(self.root.patch(self.path, {"maxKeyLifetime": None}))
+        self.assertIsNone(self.rotated(key)["expiresAt"])
+
+    def test_a_rotation_says_that_a_chosen_expiry_outlives_the_maximum(self):
+        key = self.key(self.home, expiresAt="60d")
+        self.assertEqual(self.cli("keys", "rotate", key.id, "--quiet").stderr, "")
+        self.expect(self.root.patch(self.path, {"maxKeyLifetime": "30d"}))
+        self.assertIn("outlives", self.cli("keys", "rotate", key.id, "--quiet").stderr)
+        self.assertEqual(self.document(key.id)["expiresAt"], key.document["expiresAt"])
+
+    def test_a_rotation_gives_the_real_end_of_a_grace_period_and_says_why(self):
+        for fields in ({}, {"expiresAt": "2d"}):
+            key = self.key(self.home, **fields)
+            said = self.cli("keys", "rotate", key.id, "--grace", "1d", "--quiet").stderr
+            self.assertEqual(said, "")
+            expiry = self.document(key.id)["expiresAt"]
+            said = self.cli("keys", "rotate", key.id, "--grace", "100d", "--quiet").stderr
+            self.assertRegex(said, f"ends at {expiry}.*expiry")
+            self.assertEqual(self.document(key.id)["secrets"][1]["validUntil"], expiry)
 
     def test_a_repeated_rotation_gets_the_first_answer(self):
         key = self.key(self.home)

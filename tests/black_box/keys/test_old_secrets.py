@@ -32,6 +32,26 @@ class OldSecrets(LedgerCase):
         then = rfc3339(time.time())
         eventually(lambda: rfc3339(time.time()) > then, 1, "the next millisecond")
 
+    def test_a_token_that_only_a_limit_denies_is_in_use(self):
+        def in_use():
+            path = f"/v1/workspaces/{self.home}/keys?oldSecretInUse=true"
+            return {item["id"] for item in self.expect(self.root.get(path))["items"]}
+
+        for code, fields, asked in (
+            ("rate_limited", {"rateLimit": {"limit": 1, "window": "366d"}}, {}),
+            ("quota_exceeded", {"quota": {"limit": 1}}, {}),
+            ("insufficient_scope", {}, {"scopes": ["c:d"]}),
+        ):
+            key = self.key(self.home, scopes=["a:b"], **fields)
+            self.use(self.act(key.id, "rotate", {"grace": "1h"})["token"])
+            self.next_millisecond()
+            self.assertEqual(self.code(key.token, **asked), code)
+            self.used(key.id, {"valid": 1, code: 1})
+            is_use = code != "insufficient_scope"
+            for query in ("", f"?asOf={self.root.get('/livez').seq}"):
+                self.assertEqual(bool(self.last_uses(key, query)[0]), is_use, code)
+            self.assertEqual(key.id in in_use(), is_use, code)
+
     def test_each_secret_tells_when_it_was_last_used(self):
         key, token = self.rotated()
         self.assertEqual(self.last_uses(key), [None, None])

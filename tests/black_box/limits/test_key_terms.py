@@ -34,11 +34,12 @@ class KeyTerms(TermsCase, EdgeCase):
         return sum(self.verify(key.token, **fields)["valid"] for _ in range(checks))
 
     def test_free_checks_are_recorded_and_limited_but_cost_nothing(self) -> None:
-        self.set_free(True)
         for way in ({}, {"overdraft": 10}, {"lease": True}):
             with self.subTest(way):
+                self.set_free(False)
                 one = self.customer(plan="monthly", quota={"limit": 1000, **way})
                 key = self.key_of(one, environment="test", quota=quota(1), rateLimit=rate(6))
+                self.set_free(True)
                 self.assertEqual(self.allowed(key, 2, cost=5), 2)
                 self.assertEqual(self.charge(key, 50)["cost"], 0)
                 self.charge(one, 1007)
@@ -54,9 +55,9 @@ class KeyTerms(TermsCase, EdgeCase):
                 eventually(lambda: stated() == [(6, 1007)])
 
     def test_a_free_key_shows_no_quota(self) -> None:
-        self.set_free(True)
         one = self.customer(quota=quota(0, "month"), rateLimit=rate(50))
         key = self.key_of(one, environment="test", quota=quota(0))
+        self.set_free(True)
         verdict = self.spend(key)
         self.assertEqual((verdict["quota"], verdict["account"]["quota"]), (None, None))
         self.assertEqual(list(listed_limits(self.authorize(key).header("RateLimit"))), ["account"])

@@ -14,7 +14,7 @@ from limits.limit_cases import LimitSteps, once, quota, rate
 
 class MembershipCase(LimitSteps, TerminalCase):
     def setUp(self):
-        self.home = self.workspace()
+        self.home = self.workspace(requireCustomer=False)
         self.path = f"/v1/workspaces/{self.home}"
         for slug, limit in (("free", 100), ("pro", 1000)):
             plan = {"slug": slug, "quota": quota(limit, "month")}

@@ -14,7 +14,7 @@ MONTHLY = DAILY | {"limit": 100, "window": "month", "overage": 50}
 
 class NamedTerms(CustomerCase):
     def setUp(self) -> None:
-        self.home = self.workspace(meters={"emails": {}, "search": {}})
+        self.home = self.workspace(meters={"emails": {}, "search": {}}, requireCustomer=False)
         self.path = f"/v1/workspaces/{self.home}"
         limits = {"burst": RATE, "daily": DAILY, "monthly": MONTHLY}
         for plan in ({"slug": "pro", "namedLimits": limits}, {"slug": "bare"}):

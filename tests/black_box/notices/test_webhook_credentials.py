@@ -100,13 +100,14 @@ class Credentials(WebhookCase, TerminalCase):
         self.assertIn("line 2 is not NAME: VALUE", refused.stderr)
         self.assertEqual(self.one(*change, "--no-headers")["headerNames"], [])
 
-    def test_the_two_newest_secrets_sign_during_the_grace_period(self):
+    def test_every_secret_signs_during_its_grace_period(self):
         webhook = self.webhook()
         secrets = [webhook["secret"], self.rotate(webhook)["secret"]]
         secrets.append(self.cli("webhooks", "rotate", webhook["id"], "--quiet").stdout.strip())
+        self.restart()
         message = self.sent(webhook)
         given = {"secrets": secrets, "body": message.body.decode(), "headers": message.headers}
-        self.assertEqual(run_with_libraries(ACCEPTED, given), [False, True, True])
+        self.assertEqual(run_with_libraries(ACCEPTED, given), [True, True, True])
         for grace in ("0s", "1ms"):
             secret = self.rotate(webhook, grace=grace)["secret"]
             self.shown_when(webhook, lambda shown: not shown["olderSecretValidUntil"], "the end")

@@ -155,6 +155,7 @@ class World(Cluster):
 
     def create_workspace(self, slug: str, **fields: Any) -> None:
         fields["environments"] = [{"name": "live", "tag": "live"}]
+        fields["requireCustomer"] = False  # the erasures give keys to other owners
         self.post("/v1/workspaces", slug=slug, name=slug, prefix="sk", **fields)
 
     def create_key(self, portal: str | None = None, workspace: str = "soak", **fields: Any) -> Key:

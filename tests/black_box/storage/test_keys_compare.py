@@ -51,7 +51,7 @@ class KeysCompare(MovedClockCase):
 
     def setUp(self) -> None:
         live = {"name": "live", "tag": "live", "rateLimit": per(1000, "1m")}
-        self.home = self.workspace(environments=[live])
+        self.home = self.workspace(environments=[live], requireCustomer=False)
         self.restored = Server(self.arguments, environment=self.clock.environment)
         self.addCleanup(self.restored.close)
         self.export = self.restored.directory / "events.ndjson"

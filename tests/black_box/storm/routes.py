@@ -40,7 +40,8 @@ NEEDED = {
 
 
 def workspace_body(slug):
-    return {"slug": slug, "name": slug, "prefix": "hr", "environments": ENVIRONMENTS, **DERIVING}
+    names = {"slug": slug, "name": slug, "prefix": "hr"}
+    return names | {"environments": ENVIRONMENTS, "requireCustomer": False, **DERIVING}
 
 
 class Routes:

@@ -62,8 +62,9 @@ class Doctor(TerminalCase):
         return re.findall(rf"(?m)^warn +{subject} +(\S+)", self.cli("doctor", token=token).stdout)
 
     def test_it_names_the_workspaces_whose_plans_are_unsafe(self) -> None:
-        self.workspace()
-        lax, default = self.workspace(), self.workspace()
+        self.workspace(requireCustomer=False)
+        lax, default = (self.workspace(requireCustomer=False) for _ in range(2))
+        self.cli("plans", "create", "free", "--workspace", self.workspace())
         strict = self.workspace(requireCustomer=True, onStale="serve")
         for slug in (lax, default, strict):
             self.cli("plans", "create", "free", "--workspace", slug, "--quota", "100/month")

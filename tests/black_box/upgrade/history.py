@@ -91,6 +91,10 @@ class History:
         self.ids, self.tokens, self.paths = {}, {}, []
         self.random = random.Random(SEED)
 
+    def create_workspace(self, body):
+        # Its keys have owners besides the customers, and the default would need format 8.
+        self.ask("POST", "/v1/workspaces", body | {"requireCustomer": False})
+
     def key(self, name, home=None, **fields):
         body = {"name": name, "environment": "live", "scopes": ["leads:read"], **fields}
         made = self.ask("POST", f"{home or self.home}/keys", body)
@@ -142,7 +146,7 @@ class History:
             "scopes": [{"name": name, "description": f"may {name}"} for name in SCOPES],
             "errors": {"body": {"error": "denied"}},
         }
-        self.ask("POST", "/v1/workspaces", body)
+        self.create_workspace(body)
         self.ask("PATCH", self.home, {"name": "Compañía 2", "locale": "es", "reason": "renamed"})
 
     def write_keys(self):
@@ -286,9 +290,7 @@ class History:
         slug = f"strict-{self.workspace}"
         strict = f"/v1/workspaces/{slug}"
         body = {"slug": slug, "name": "Strict", "prefix": f"s{self.workspace[:2]}"}
-        self.ask(
-            "POST", "/v1/workspaces", body | {"environments": [{"name": "live", "tag": "live"}]}
-        )
+        self.create_workspace(body | {"environments": [{"name": "live", "tag": "live"}]})
         self.ask("POST", f"{strict}/plans", {"slug": "free"})
         rules = {"defaultPlan": "free", "requireCustomer": True, "onStale": "serve"}
         rules |= {"staleFor": "15m", "resourceScopes": {"agent": ["leads:read"]}}
@@ -314,7 +316,7 @@ class History:
             ],
             "portal": {"statements": False},
         }
-        self.ask("POST", "/v1/workspaces", body)
+        self.create_workspace(body)
         burst = {"kind": "rate", "meter": "checks", "limit": 1000, "window": "1s", "per": "key"}
         emails = {"kind": "quota", "meter": "emails", "limit": 10, "window": "month"}
         leads = {"kind": "quota", "meter": "leads", "limit": 1000, "window": "month"}

@@ -57,7 +57,7 @@ class OpenBills:
         body = {"slug": "bills", "name": "Bills", "prefix": "bi", "meters": {"emails": {}}}
         environments = [{"name": "live", "tag": "live"}, {"name": "staging", "tag": "stage"}]
         more = {"environments": environments, "portal": {"statements": True}}
-        self.ask("POST", "/v1/workspaces", body | more)
+        self.history.create_workspace(body | more)
         for slug, terms in self.plans.items():
             self.ask("POST", f"{HOME}/plans", {"slug": slug} | terms)
         for owner, plan in self.owners.items():

@@ -200,6 +200,7 @@ type Key struct {
 	SuspendedFor       string                    `json:"suspendedFor,omitempty"`
 	RevokedAt          *time.Time                `json:"revokedAt,omitempty"`
 	LastUsedAt         *time.Time                `json:"lastUsedAt,omitempty"`
+	ExpiryRenews       bool                      `json:"expiryRenews,omitempty"`
 	UsesAsOf           *time.Time                `json:"usesAsOf,omitempty"`
 	RateLimit          *RateLimit                `json:"rateLimit,omitempty"`
 	Quota              *QuotaState               `json:"quota,omitempty"`

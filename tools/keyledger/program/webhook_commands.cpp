@@ -113,8 +113,9 @@ constexpr CommandRow rows[] = {
     {.run = via_api<rotate_webhook>,
      .words = "webhooks rotate",
      .summary = "Replace a webhook's signing secret and show the new one, once",
-     .about = "During the grace period each request has two signatures, so the receiver may have\n"
-              "either secret. Any secret before these two ends at once.\n",
+     .about =
+         "During the grace period each request is signed with the old secrets too, so the\n"
+         "receiver may have any of them. Rotating again never extends an earlier grace period.\n",
      .example = "keyledger webhooks rotate wh_01J00000000000000000000000 --grace 7d\n",
      .flags = rotate_flags,
      .argument = "WEBHOOK",

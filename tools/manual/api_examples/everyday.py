@@ -24,6 +24,7 @@ WORKSPACE = {
     "name": "Acme Leads",
     "prefix": "acme",
     "environments": [{"name": "live", "tag": "live"}, {"name": "test", "tag": "test"}],
+    "requireCustomer": False,  # later examples import keys, and then adopt their owner
     "scopes": [
         {"name": "leads:read", "description": "Read leads"},
         {"name": "leads:write", "description": "Create and change leads"},

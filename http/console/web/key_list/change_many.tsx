@@ -56,11 +56,7 @@ export function ChangeMany(properties: Properties): ReactElement {
   const field = { form, change, problem: writing.problem };
   const revokes = action === 'revoke';
   const left = keys.slice(done);
-  const isInUse = keys.some(
-    ({ lastUsedAt, health }) =>
-      Date.parse(lastUsedAt ?? '') > Date.now() - day ||
-      ['rate_limited', 'quota_exceeded'].includes(health?.refusal?.code ?? ''),
-  );
+  const isInUse = keys.some(({ lastUsedAt }) => Date.parse(lastUsedAt ?? '') > Date.now() - day);
   const labelFor = ({ length }: Key[]) => `${text.manyDo[action]} ${text.countKeys(length)}`;
   const send = async (): Promise<void> => {
     const path = `workspaces/${workspace.slug}/keys:${revokes ? 'revoke' : 'update'}`;

@@ -10,7 +10,7 @@ import { ReasonChoice, reasonOf, type ReasonForm } from '../screens/reason';
 import { text } from '../text';
 import { number } from '../text/formats';
 import type { Review, ReviewItem } from '../types';
-import { isInUse, signs, withLimited, type Circumstances, type Decision, type Sign } from './rules';
+import { isInUse, signs, type Circumstances, type Decision, type Sign } from './rules';
 
 export interface Proposal {
   decision: Decision;
@@ -58,7 +58,7 @@ function Revoke({ proposal, review, given, writing, onSend, onClose }: Propertie
       danger
       {...{ writing, onClose }}
     >
-      <ByLastUse keys={keys.map(withLimited)} />
+      <ByLastUse keys={keys} />
       <p>{text.dialogsRevokeHelp}</p>
       <ReasonChoice form={form} onChange={setForm} />
       {keys.some((key) => isInUse(key, given.now)) && (

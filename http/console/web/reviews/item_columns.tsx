@@ -6,12 +6,13 @@ import { LastUsed } from '../parts/old_system';
 import { Scopes } from '../parts/scopes';
 import type { Column } from '../parts/table';
 import { When } from '../parts/words';
+import { lastUseOf } from '../past';
 import { address } from '../routes';
 import { may, session } from '../session';
 import { text } from '../text';
 import type { ReviewItem } from '../types';
 import { effectiveScopes } from './effective';
-import { heldScopes, lastUse, signs, withLimited, type Circumstances } from './rules';
+import { heldScopes, signs, type Circumstances } from './rules';
 import { Party } from './summary';
 
 // The key opens in another tab, so that this one keeps its filter and selection.
@@ -72,7 +73,7 @@ export function itemColumns(given: Circumstances): Column<ReviewItem>[] {
     [text.keysName, 'c2 wide', name, 'name'],
     [text.keysOwner, 'c2 wide', (item) => item.owner, 'owner'],
     [text.keysScopes, 'c2 wide', (item) => scopes(item, given)],
-    [text.keysLastUsed, 'c2 fit named', (item) => <LastUsed of={withLimited(item)} />, 'lastUsed'],
+    [text.keysLastUsed, 'c2 fit named', (item) => <LastUsed of={item} />, 'lastUsed'],
     [text.keyCreated, 'c2 wide named', created, '-created'],
     [text.reviewDecision, 'c2', decision],
   ];
@@ -82,7 +83,7 @@ export const itemOrders = {
   name: (item: ReviewItem) => item.name,
   owner: (item: ReviewItem) => item.owner,
   // A key that was never used has been unused for the longest time.
-  lastUsed: (item: ReviewItem) => Date.parse(lastUse(item) ?? '') || 0,
+  lastUsed: (item: ReviewItem) => Date.parse(lastUseOf(item) ?? '') || 0,
   created: (item: ReviewItem) => Date.parse(item.createdAt),
 };
 

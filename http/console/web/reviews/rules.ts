@@ -17,20 +17,13 @@ const day = 24 * 3600e3;
 export const heldScopes = (item: ReviewItem): string[] =>
   item.effective?.flatMap((grant) => grant.scopes) ?? item.scopes;
 
-// A client that only a limit stops still depends on its key.
-export const withLimited = (item: ReviewItem): ReviewItem => ({
-  ...item,
-  lastUsedAt: item.lastLimitedAt ?? item.lastUsedAt,
-});
-export const lastUse = (item: ReviewItem): string | null => lastUseOf(withLimited(item));
-
 const idleSince = ({ beforeImport: past, createdAt }: ReviewItem): string =>
   (past?.neverUsed && past.createdAt) || createdAt;
 
 export const signs = {
   unused: (item: ReviewItem, { now }: Circumstances) =>
-    Date.parse(lastUse(item) ?? idleSince(item)) < now - 90 * day,
-  never: (item: ReviewItem) => !lastUse(item),
+    Date.parse(lastUseOf(item) ?? idleSince(item)) < now - 90 * day,
+  never: (item: ReviewItem) => !lastUseOf(item),
   full: (item: ReviewItem, { emptyIsAll }: Circumstances) =>
     !item.limitedTo &&
     (heldScopes(item).includes('*') || (item.scopes.length === 0 && emptyIsAll !== false)),
@@ -66,7 +59,7 @@ export function isOpenTo(decision: Decision, item: ReviewItem): boolean {
 }
 
 export function isInUse(item: ReviewItem, now: number): boolean {
-  return Date.parse(lastUse(item) ?? '') > now - day;
+  return Date.parse(lastUseOf(item) ?? '') > now - day;
 }
 
 // A selection holds these, so a key that changes drops out of it.

@@ -33,11 +33,12 @@ export function RotateDialog({ item, onClose, onRotated }: RotateProperties): Re
   const writing = useWriting();
   const send = async (): Promise<void> => {
     const body = { grace, reason: form.reason || undefined };
-    const options = { method: 'POST', body } as const;
+    const options = { method: 'POST', body, asksFirst: true } as const;
     const answer = await writing.write<KeyAndToken>(`keys/${item.id}:rotate`, options);
     if (answer) onRotated(answer.body);
   };
-  const end = relative(Date.now() + graces[grace]);
+  const expiry = item.expiresAt ? Date.parse(item.expiresAt) : Infinity;
+  const end = relative(Math.min(Date.now() + graces[grace], expiry));
   return (
     <Ask
       title={text.dialogsRotateTitle(item.name ?? item.id)}

@@ -6,6 +6,7 @@ import { customerName } from '../customers/record';
 import { usePages } from '../pages';
 import { Status } from '../parts/words';
 import { usePlanName } from '../plans/known_plans';
+import { useReading } from '../reading';
 import { hasOwnToken } from '../search';
 import { may } from '../session';
 import { text } from '../text';
@@ -51,6 +52,9 @@ export function OwnersAccounts(properties: Properties): ReactElement | null {
   const { workspace, of, form, change, onCreate } = properties;
   const { isKnown, customer, accounts } = of;
   const plan = usePlanName(workspace.slug, customer ? customer.plan : workspace.defaultPlan);
+  const isByDefault = isKnown && !customer && workspace.requireCustomer === undefined;
+  const some = `workspaces/${workspace.slug}/customers?limit=1`;
+  const hasCustomers = !!useReading<{ items: Key[] }>(isByDefault ? some : null).body?.items.length;
   if (!isKnown) return null;
   if (customer) {
     return (
@@ -63,7 +67,7 @@ export function OwnersAccounts(properties: Properties): ReactElement | null {
   if (workspace.defaultPlan && accounts.length === 0) {
     return <p role="status">{text.newKeyDefaultPlan(plan)}</p>;
   }
-  if (workspace.requireCustomer) {
+  if (workspace.requireCustomer ?? hasCustomers) {
     return (
       <div className="banner warn">
         <p role="status">{text.newKeyNoCustomer}</p>

@@ -2615,13 +2615,19 @@ export const text = {
     'A new owner becomes a customer on this plan with their first key.',
     'Un propietario nuevo pasa a ser cliente de este plan con su primera clave.',
   ),
+  workspacesOwners: t('Owners of new keys', 'Propietarios de las claves nuevas'),
+  workspacesOwnersDefault: t(
+    'Only customers, once there are any',
+    'Solo clientes, en cuanto haya alguno',
+  ),
+  workspacesOwnersAny: t('Anybody', 'Cualquiera'),
   workspacesRequireCustomer: t(
     'Every new key must belong to a customer',
     'Toda clave nueva debe pertenecer a un cliente',
   ),
   workspacesAnyOwner: t(
-    'Without this, a mistyped owner gets a key that has no plan and is on no statement.',
-    'Sin esto, un propietario mal escrito obtiene una clave sin plan que no se factura.',
+    'A mistyped owner then gets a key that has no plan and is on no statement.',
+    'Así, un propietario mal escrito obtiene una clave sin plan que no se factura.',
   ),
   workspacesLimitScopes: t(
     'Limit the scopes of keys that are bound to a resource',

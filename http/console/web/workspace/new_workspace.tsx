@@ -10,6 +10,7 @@ import { announce } from '../store';
 import { text } from '../text';
 import type { Workspace } from '../types';
 import { readWorkspaces } from '../workspaces';
+import { OwnerRule, ownerRuleOf } from './owner_rule';
 
 // "Café Central" becomes "cafe-central".
 function slugOf(name: string): string {
@@ -22,7 +23,7 @@ export function NewWorkspace(): ReactElement {
     name: '',
     slug: '',
     prefix: '',
-    requireCustomer: true,
+    requireCustomer: ownerRuleOf(),
     limitsScopes: true,
   });
   const { busy, problem, write } = useWriting();
@@ -31,7 +32,8 @@ export function NewWorkspace(): ReactElement {
   const choose = (name: string): void => {
     const next = profiles.find((one) => one.slug === name);
     setProfile(next);
-    if (next) setForm({ ...form, name: next.name, slug: next.slug, prefix: next.prefix });
+    const names = next && { name: next.name, slug: next.slug, prefix: next.prefix };
+    setForm({ ...form, ...names, requireCustomer: ownerRuleOf(next) });
   };
   const change = (part: Partial<typeof form>): void =>
     setForm((old) => {
@@ -85,8 +87,8 @@ export function NewWorkspace(): ReactElement {
         {...expecting('[A-Za-z0-9]+', text.workspacesPrefixWrong)}
         required
       />
-      <Tick {...field} name="requireCustomer" label={text.workspacesRequireCustomer} />
-      {!form.requireCustomer && <p className="banner warn">{text.workspacesAnyOwner}</p>}
+      <OwnerRule {...field} />
+      {form.requireCustomer === false && <p className="banner warn">{text.workspacesAnyOwner}</p>}
       {profile?.resourceScopes && (
         <>
           <Tick {...field} name="limitsScopes" label={text.workspacesLimitScopes} />

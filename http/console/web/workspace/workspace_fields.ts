@@ -37,7 +37,7 @@ export interface WorkspaceFields {
   derivedTokens: string;
   tokenFrom: string;
   defaultPlan: string;
-  requireCustomer: boolean;
+  requireCustomer: boolean | null;
 }
 
 const firstBody = { status: '{status}', message: '{message}' };
@@ -67,7 +67,7 @@ export function formOf(of: Workspace): WorkspaceFields {
     derivedTokens: of.derivedTokens?.maxLifetime ?? '',
     tokenFrom: lineOf(of.tokenFrom ?? []),
     defaultPlan: of.defaultPlan ?? '',
-    requireCustomer: of.requireCustomer ?? false,
+    requireCustomer: of.requireCustomer ?? null,
   };
 }
 

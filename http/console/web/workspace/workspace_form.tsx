@@ -2,7 +2,7 @@
 
 import { useState, type FormEvent, type ReactElement } from 'react';
 import type { Field } from '../form';
-import { Segments, TextField, Tick } from '../parts/fields';
+import { Segments, TextField } from '../parts/fields';
 import { SelectField } from '../parts/select';
 import { Trouble } from '../parts/trouble';
 import { usePlans } from '../plans/known_plans';
@@ -12,6 +12,7 @@ import { text } from '../text';
 import type { Workspace } from '../types';
 import { Environments } from './environments';
 import { Meters } from './meters';
+import { OwnerRule } from './owner_rule';
 import { arePlaces } from './token_places';
 import { formOf, isJson, patchOf, type WorkspaceFields } from './workspace_fields';
 
@@ -206,7 +207,7 @@ function CustomerRules({ item, ...field }: Field<WorkspaceFields> & { item: Work
         options={plans.map(({ slug, name }) => [slug, name])}
         onChange={(defaultPlan) => change({ defaultPlan })}
       />
-      <Tick {...field} name="requireCustomer" label={text.workspacesRequireCustomer} />
+      <OwnerRule {...field} />
     </section>
   );
 }

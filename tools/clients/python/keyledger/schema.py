@@ -207,6 +207,7 @@ class Key(TypedDict):
     suspendedFor: NotRequired[str]
     revokedAt: str | None
     lastUsedAt: str | None
+    expiryRenews: NotRequired[bool]
     usesAsOf: NotRequired[str | None]
     rateLimit: RateLimit | None
     quota: QuotaState | None

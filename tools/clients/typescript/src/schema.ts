@@ -197,6 +197,7 @@ export type Key = {
   suspendedFor?: string;
   revokedAt: TimeOrNull;
   lastUsedAt: TimeOrNull;
+  expiryRenews?: boolean;
   usesAsOf?: TimeOrNull;
   rateLimit: RateLimit | null;
   quota: QuotaState | null;
@@ -527,8 +528,8 @@ export type Problem = {
     | "too_many_edge_groups" | "review_not_found" | "review_closed" | "review_incomplete"
     | "review_not_signed" | "review_too_large" | "too_many_reviews" | "not_in_review"
     | "person_required" | "own_request" | "rules_widened" | "too_many_edges" | "edge_not_found"
-    | "edge_not_silent" | "edge_too_old" | "edge_run_ended" | "edge_refused" | "is_identity"
-    | "person_exists" | "not_a_workload" | "not_an_admin_key" | "unknown_issuer"
+    | "edge_not_silent" | "edge_too_old" | "edge_run_ended" | "edge_refused" | "free_environment"
+    | "is_identity" | "person_exists" | "not_a_workload" | "not_an_admin_key" | "unknown_issuer"
     | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked" | "workload_blocked"
     | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger" | "would_widen"
     | "caller_descends" | "ends_caller" | "not_an_administrator" | "webhook_name_taken"
