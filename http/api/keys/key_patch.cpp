@@ -123,7 +123,8 @@ std::optional<std::uint64_t> take_what_was_read(JsonValue& body, const PastKey& 
     // These change without a new revision of the key.
     std::erase_if(body.items, [](const JsonValue& item) {
         return item.name == "accountSuspendedAt" || item.name == "accountExpiredAt" ||
-               item.name == "accountClosedAt" || item.name == "limitedTo" || item.name == "health";
+               item.name == "accountClosedAt" || item.name == "limitedTo" ||
+               item.name == "health" || item.name == "expiryRenews";
     });
     JsonValue current = document_of(key, now);
     if (revision) accept_earlier_uses(body, key, current);
