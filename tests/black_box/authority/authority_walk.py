@@ -136,20 +136,21 @@ class Walk:
         with contextlib.ExitStack() as stack:
             self._start(stack)
             yield from self._set_up()
+            if self.focus is ON_PEOPLE:
+                count -= len(self.steps)
+                yield from self._end_invitations()
+                count += len(self.steps)
             for move in itertools.takewhile(lambda _: len(self.steps) < count, itertools.count()):
                 # So a response that depends on timing doesn't change all later requests.
                 self.choice.seed(f"{self.seed} {move}")
                 yield from self._move()
             yield from self._send_the_rest()
-            if self.focus is ON_PEOPLE:
-                yield from self._end_invitations()
             for steps in (9, 70, 140):  # past the end of every session
                 yield from self._move_clock(steps)
             yield from self._leave_unused()
             self.coverage.spending_checks += self.limits.checks
 
     def _end_invitations(self):
-        self._replace_root()
         lapsed = yield from self.identities.end_in_every_way()
         yield from self._move_clock(1)
         yield from self.identities.sign_in(**lapsed)

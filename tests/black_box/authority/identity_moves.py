@@ -63,7 +63,10 @@ class IdentityMoves:
         """Leaves one more invitation to expire, and returns its person's claims."""
         yield from self.configure()
         for way in WAYS_TO_END:
-            yield from self.end_invitation(*way, self.walk.root)
+            for _ in range(3):  # the walk sends a few requests to a wrong path
+                yield from self.end_invitation(*way, self.walk.root)
+                if self.walk.steps[-1].answer.status != 404:
+                    break
         guest = self.provider.person("lapsed", groups=["admins"])
         body = {"email": guest["email"], "role": "auditor", "expiresAt": "+5m"}
         yield from self.send(self.walk.root, "invitePerson", body)
@@ -90,7 +93,7 @@ class IdentityMoves:
         body, path = ENDINGS[operation](key, token), {"id": key["id"], "workspace": SYSTEM}
         if operation != "decideReview":
             yield from self.send(caller, operation, body, **path)
-            if operation == "suspendKey" and key["origin"] == "person":
+            if operation == "suspendKey" and key.get("origin") == "person":
                 yield from self.send(self.walk.choose_caller(), "revokeKey", {}, **path)
             return
         terms = {"name": "review", "workspace": SYSTEM, "dueAt": "+1h"}
