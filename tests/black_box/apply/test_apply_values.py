@@ -100,19 +100,20 @@ identity: {{url: 'http://127.0.0.1:1', sso: }}
         self.apply({"webhooks": [self.hook | {"headers": {"Authorization": "Bearer hush"}}]})
         for fields, pattern in (
             ({"headers": {"Authorization": "Bearer ${HOOK_TOKEN}"}}, "Authorization: Variables"),
+            ({"headers": {"Authorization": "Bearer $HOOK_TOKEN"}}, "Authorization: Variables"),
+            ({"headers": {"Authorization": "Bearer <your token>"}}, "credential .* is missing"),
             ({"headers": {"Authorization": "Bearer"}}, "credential .* is missing"),
             ({"basicAuth": {"username": "a", "password": "${hush}"}}, "password: Variables"),
             ({"url": self.hook["url"] + "/${PATH}"}, "url: Variables"),
         ):
             self.refused({"webhooks": [self.hook | fields]}, pattern)
+        self.file("X-Token: ${hush}", "headers")
+        self.refused({"webhooks": [self.hook | {"headersFile": "headers"}]}, "was not expanded")
 
-    def test_what_may_be_a_variable_gets_a_warning(self):
+    def test_a_variable_in_a_name_gets_a_warning(self):
         for name in ("${A}", "$NAME", "$(cat a)", "{{ .Values.a }}", "%NAME%", "<NAME>"):
             self.assertIn("name: warning", self.apply(self.plan(f"name: '{name}'")))
         self.assertNotIn("warning", self.apply(self.plan("name: $5 {a} 10%")))
-        self.file("X-Token: ${hush}", "headers")
-        printed = self.apply({"webhooks": [self.hook | {"headersFile": "headers"}]})
-        self.assertIn("headers: warning", printed)
         settings = self.file('data = "${STATE}/ledger"\n', "k.toml")
         self.assertIn(
             "k.toml:1:8: warning", run_program("config", "check", "--config", settings).stderr
