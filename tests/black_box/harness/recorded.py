@@ -75,11 +75,6 @@ def items_of(node: Server, client: Client, path: str) -> list[dict]:
     return answer.json.get("items", [])
 
 
-def new_mark() -> str:
-    """It has the form of a key's ID, because the record of a read keeps that in its filter."""
-    return f"key_0{secrets.randbelow(10**25):025d}"
-
-
 def reports_are_delivered(edge: Server, client: Client) -> Condition:
     """The gauge lacks the files of earlier runs until the edge has opened its spool."""
     return lambda: (
@@ -90,7 +85,7 @@ def reports_are_delivered(edge: Server, client: Client) -> Condition:
 
 def checks_are_committed(node: Server, client: Client) -> Condition:
     """The mark is the scope of a check. Listing a key's checks makes the node flush at once."""
-    mark, token = f"mark:{new_mark()}", node.root_token
+    mark, token = f"mark:{secrets.randbelow(10**25)}", node.root_token
 
     def is_listed() -> bool:
         # The check is repeated, because a key with many rows in one flush loses their scopes.
@@ -107,12 +102,14 @@ def checks_are_committed(node: Server, client: Client) -> Condition:
 
 def records_are_committed(node: Server, client: Client) -> Condition:
     """The mark is the filter of a read, whose record waits in one queue with those of requests."""
-    search = f"actor={new_mark()}"
+    # A filter must name what exists, so only the order of these names is random.
+    types = ("KeyRevoked", "KeyRotated", "KeySuspended", "KeyResumed")
+    search = "type=" + ",".join(secrets.choice(types) for _ in range(20))
     start = client.get("/livez").seq
 
     def is_listed() -> bool:
         nonlocal start
-        items_of(node, client, f"/v1/events?{search}&from={start}")
+        items_of(node, client, f"/v1/events?{search}&from={start}&limit=1")
         reads = items_of(node, client, f"/v1/events?type=HistoryRead&from={start}&limit=1000")
         start = reads[-1]["seq"] + 1 if reads else start
         return any(read["data"].get("filter") == search for read in reads)

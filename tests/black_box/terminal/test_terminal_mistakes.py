@@ -3,7 +3,7 @@
 import json
 
 from harness.cases import MovedClockCase, made_up_token, seconds_of
-from harness.terminal import NOT_FOUND, USAGE, TerminalCase
+from harness.terminal import ERROR, NOT_FOUND, USAGE, TerminalCase
 
 NO_KEY = "key_01J00000000000000000000000"
 LIVE = {"name": "live", "tag": "live"}
@@ -59,11 +59,11 @@ class Mistakes(TerminalCase, MovedClockCase):
             (("events", "list", "--workspace", "nope"), NOT_FOUND),
             (("events", "list", "--key", NO_KEY), NOT_FOUND),
             (("events", "list", "--actor", NO_KEY), NOT_FOUND),
-            (("keys", "list", *self.home, "--environment", "Live"), USAGE),
-            (("keys", "list", *self.home, "--account", NO_KEY), USAGE),
-            (("keys", "list", *self.home, "--scope", "a:raed"), USAGE),
-            (("customers", "list", *self.home, "--plan", "nope"), USAGE),
-            (("access", *self.home, "--scope", "a:raed"), USAGE),
+            (("keys", "list", *self.home, "--environment", "Live"), ERROR),
+            (("keys", "list", *self.home, "--account", NO_KEY), ERROR),
+            (("keys", "list", *self.home, "--scope", "a:raed"), ERROR),
+            (("customers", "list", *self.home, "--plan", "nope"), ERROR),
+            (("access", *self.home, "--scope", "a:raed"), ERROR),
         ):
             with self.subTest(words):
                 self.assertEqual(self.cli(*words, status=status).stdout, "")

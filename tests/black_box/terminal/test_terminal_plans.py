@@ -2,7 +2,7 @@
 
 import hashlib
 
-from harness.terminal import CONFLICT, NOT_FOUND, USAGE, TerminalCase
+from harness.terminal import CONFLICT, ERROR, NOT_FOUND, USAGE, TerminalCase
 
 
 class Plans(TerminalCase):
@@ -104,7 +104,7 @@ class Plans(TerminalCase):
         for name in ("export", "top"):
             usage = "usage", name, *self.home, "--month", "2020-01"
             self.assertEqual(self.many(*usage, "--environment=live", "--account", account), [])
-            self.assertIn("prod", self.cli(*usage, "--environment=prod", status=USAGE).stderr)
+            self.assertIn("prod", self.cli(*usage, "--environment=prod", status=ERROR).stderr)
             self.assertIn("--account", self.cli(*usage, "--account", key, status=NOT_FOUND).stderr)
         self.cli("usage", "refusals", *self.home, "--key", account, status=NOT_FOUND)
 
