@@ -4665,7 +4665,9 @@ paths:
         `# unrestorable` with the reason, and the connection is closed after the archive without the last chunk.
 
         With `have`, the backup is incremental: tables whose name, size and CRC-32C match are in the manifest, but
-        are neither read nor sent. Such a backup counts as made only after `POST /v1/backups:confirm`.
+        are neither read nor sent.
+
+        A backup counts as made only after `POST /v1/backups:confirm`.
       parameters:
         - name: verify
           in: query
@@ -4745,8 +4747,8 @@ paths:
         `newestBackupAt` and the metric `keyledger_backup_last_seconds` to the present time. Any node takes the
         call, and the others learn of it within seconds. It writes no event.
 
-        Use it for disk snapshots, and for `keyledger backups create --data` on a copy. Without a body, it also tells
-        the alert to expect one backup a day.
+        Use it once you have stored the archive of `POST /v1/backups`, for disk snapshots, and for
+        `keyledger backups create --data` on a copy. Without a body, it also tells the alert to expect one backup a day.
       requestBody:
         content:
           application/json:
@@ -9961,6 +9963,9 @@ components:
           description: The time between backups, from 1s to 7d, for `keyledger_backup_interval_seconds`.
           pattern: ^[0-9]+(ms|s|m|h|d)$
           examples: [5m]
+        keepSchedule:
+          type: [boolean, 'null']
+          description: Without `every`, keeps the known time between backups, as for a backup by hand.
     Duration:
       type: string
       description: |
