@@ -6,6 +6,7 @@ import dataclasses
 import itertools
 import pathlib
 import random
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -183,19 +184,39 @@ class History:
         """Restores any backup, even of a timeline that an earlier restore has abandoned."""
         self.go_back(*self.chance.choice(self.backups), *flags)
 
+    def restore_with_copy(self) -> None:
+        """The same beside the running ledger, whose revocations must hold."""
+        path, begin, timeline = self.chance.choice(self.backups)
+        own, saved = self.server.data / "log.key", path.with_suffix(".key")
+        is_same = own.read_bytes() == saved.read_bytes()
+        flags = ("--log-key", own) if is_same else ("--log-key", saved, "--with", own.parent)
+        self.go_back(path, begin, timeline, *flags, known=tuple(self.timeline.revoked))
+
     def restore_renamed(self) -> None:
         self.restore("--origin", f"keys.example/{next(self.numbers)}")
 
-    def restore_until(self) -> None:
+    def restore_undoing(self) -> None:
+        self.restore_until("--undo-restrictions")
+
+    def restore_until(self, *undoing: str) -> None:
         """Cuts a new backup off at this moment."""
         begin, timeline = self.flushed, copy.deepcopy(self.timeline)
         seq = self.root.get("/v1/me").seq
         self.pass_hours()
         self.work()
         self.live_backup()
-        self.go_back(self.backups[-1][0], begin, timeline, "--until", seq)
+        known = () if undoing else tuple(self.timeline.revoked)
+        self.go_back(self.backups[-1][0], begin, timeline, "--until", seq, *undoing, known=known)
 
-    def go_back(self, path: pathlib.Path, begin: float, timeline: Timeline, *flags: object) -> None:
+    def go_back(
+        self,
+        path: pathlib.Path,
+        begin: float,
+        timeline: Timeline,
+        *flags: object,
+        known: tuple[str, ...] = (),
+    ) -> None:
+        """`known` has the keys that a newer copy shows as revoked."""
         data = self.new_path("ledger")
         flags = flags or ("--log-key", path.with_suffix(".key"))
         self.run("restore", "--from", path, "--data", data, *flags)
@@ -204,6 +225,14 @@ class History:
         self.server.stop()
         self.server.data, self.timeline = data, copy.deepcopy(timeline)
         self.resume("restore", begin)
+        self.check_all(known)
+
+    def check_all(self, known: tuple[str, ...]) -> None:
+        """After a loss, exactly the keys are revoked that were before it, or are known to be."""
+        tokens, revoked = self.timeline.tokens, self.timeline.revoked
+        revoked += [key for key in known if key in tokens and key not in revoked]
+        for key in tokens:
+            self.check(key)
 
     def recover(self) -> None:
         """The disk loses what is written from now on."""
@@ -216,9 +245,10 @@ class History:
         with log.open("r+b") as file:
             file.seek(size + 16)
             file.write(b"\xff" * 64)
-        self.run("recover", "--before-damage", "--data", self.server.data)
+        said = self.run("recover", "--before-damage", "--data", self.server.data)
         self.timeline = timeline
         self.resume("recovery", begin)
+        self.check_all(tuple(re.findall(r"KeyRevoked +(\w+)", said)))
 
     def remove_details(self) -> None:
         """Sets a rule of one day, until it has removed today's details but not tomorrow's."""

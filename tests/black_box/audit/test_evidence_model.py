@@ -1,6 +1,7 @@
 """Every fact of a random history is in its report, or in a period that the report calls unknown.
 
 Calling everything unknown would satisfy that, so each period must also fit a real loss.
+After a restore, exactly those keys are revoked that the backup or a newer copy knows to be.
 """
 
 import dataclasses
@@ -20,7 +21,7 @@ from audit.evidence_history import READ_ROUTE, REQUEST_ROUTE, Fact, History, Los
 from audit.reports import ALL
 
 LOSSLESS = ("stop", "live_backup", "cold_backup")
-RESTORES = ("restore", "restore_renamed", "restore_until")
+RESTORES = ("restore", "restore_with_copy", "restore_renamed", "restore_until", "restore_undoing")
 STEPS = (*LOSSLESS, *RESTORES, "crash", "recover", "remove_details")
 
 # A kind of fact, a report that must have it, and what a period must lack to excuse the report.
@@ -200,6 +201,9 @@ class EvidenceModel(unittest.TestCase):
         # Retention comes first, since its period would excuse whatever an earlier accident lost.
         steps = ["remove_details", "cold_backup", "restore_renamed", "crash", "restore_until"]
         self.play(random.Random(SEED), steps)
+
+    def test_a_restore_revokes_what_a_newer_copy_has_revoked_and_nothing_else(self) -> None:
+        self.play(random.Random(SEED), ["live_backup", "restore", "stop", "restore_with_copy"])
 
     def test_random_histories(self) -> None:
         for number in range(budget(1, 6)):

@@ -205,7 +205,7 @@ class LightEdge(EdgeCase, TerminalCase):
         wait_for("valid", "valid", "missing")
 
         self.server.stop()
-        key, self.server.data = self.server.data / "log.key", self.server.directory / "restored"
+        key, self.server.data = self.server.saved_key(), self.server.directory / "restored"
         self.cli("restore", "--from", backup, "--data", self.server.data, "--log-key", key)
         self.server.start()
         self.connect()

@@ -71,7 +71,7 @@ class AnyNode(ClusterCase):
     def test_all_nodes_report_the_newest_backup_and_a_restart_keeps_it(self):
         nodes, sender = self.cluster.nodes, self.cluster.followers()[0]
         self.assertEqual([backup_time(node) for node in nodes], [0] * 3)
-        self.assertEqual(sender.root().post("/v1/backups").status, 200)
+        self.assertEqual(sender.root().post("/v1/backups:confirm").status, 204)
         sent = seconds_of(eventually(lambda: sender.status()["newestBackupAt"], 10, "its time"))
         eventually(lambda: all(map(backup_time, nodes)), 10, "the metric on all nodes")
         sender.crash()

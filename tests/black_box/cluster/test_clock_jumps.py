@@ -38,7 +38,7 @@ class JumpThatTheSettingHolds(LedgerCase):
         self.assertEqual([self.code(key.token) for key in (monthly, brief)], ["valid", "valid"])
         self.act(rotated.id, "rotate", {"grace": "0s"})
         late = self.key(home)
-        self.assertEqual(self.root.post("/v1/backups").status, 200)
+        self.assertEqual(self.root.post("/v1/backups:confirm").status, 204)
         doctor = run_program("doctor", "--url", f"http://{self.server.host}:{self.server.port}")
         self.assertRegex(doctor.stdout, "fail +clock, ledger +the server's clock jumped")
 

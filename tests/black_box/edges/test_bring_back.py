@@ -43,8 +43,8 @@ class RestoreCase(EdgeCase):
 
     def restore(self) -> None:
         self.server.stop()
+        key = self.server.saved_key()
         self.copy, self.server.data = self.server.data, self.backup.with_suffix(".restored")
-        key = self.copy / "log.key"
         self.cli("restore", "--from", self.backup, "--data", self.server.data, "--log-key", key)
         self.server.start()
         self.connect()

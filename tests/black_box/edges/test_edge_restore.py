@@ -29,7 +29,7 @@ class RestoreCase(EdgeCase):
 
     def restore(self):
         self.server.stop()
-        key, self.server.data = self.server.data / "log.key", self.backup.with_suffix(".restored")
+        key, self.server.data = self.server.saved_key(), self.backup.with_suffix(".restored")
         self.cli("restore", "--from", self.backup, "--data", self.server.data, "--log-key", key)
         self.server.start()
         self.connect()

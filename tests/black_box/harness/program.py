@@ -388,6 +388,13 @@ class Server:
     def client(self, token=None, source="127.0.0.1"):
         return Client(self.host, self.port, token, source)
 
+    def saved_key(self):
+        """A copy of the signing key. Beside the original, a restore would find a newer ledger."""
+        key, saved = self.data / "log.key", self.directory / "saved-log.key"
+        if not saved.exists() or (key.exists() and key.read_bytes() != saved.read_bytes()):
+            shutil.copy(key, saved)
+        return saved
+
     def log_size(self):
         return self.log_path.stat().st_size if self.log_path.exists() else 0
 

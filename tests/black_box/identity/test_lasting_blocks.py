@@ -284,7 +284,7 @@ class AfterARestore(BlockCase):
         )
         erasures.write_text(self.cli("erasures", "list", "--for-restore").stdout)
         export.write_text(self.cli("events", "list", "-o", "ndjson").stdout)
-        flags = ("--erasures", erasures, "--log-key", self.server.data / "log.key")
+        flags = ("--erasures", erasures, "--log-key", self.server.saved_key())
         self.cli("restore", "--from", backup, "--data", restored.data, *flags)
         self.cli("audit", "rotate-key", "--data", restored.data)
         restored.start()
@@ -293,3 +293,19 @@ class AfterARestore(BlockCase):
         url = f"http://127.0.0.1:{restored.port}"
         listed = {one["id"] for one in self.many("keys", "compare", "--with", export, "--url", url)}
         self.assertEqual(listed & {kept, lost}, {lost})
+
+    def test_a_restore_keeps_out_exactly_the_erased_people_whom_a_newer_copy_does(self) -> None:
+        restored = Server(self.arguments)
+        self.addCleanup(restored.close)
+        backup = restored.directory / "backup"
+        _, blocked = self.sign_in()
+        _, welcome = self.sign_in(sub="welcome", email=None, name="Lee")
+        self.cli("backup", "--to", backup)
+        self.act(blocked, "revoke")
+        self.erase(owner=self.email, keys="keep")
+        self.erase(owner=welcome, keys="revoke")
+        log_key = self.server.data / "log.key"
+        self.cli("restore", "--from", backup, "--data", restored.data, "--log-key", log_key)
+        self.anonymous = restored.start().client()
+        self.assert_blocked()
+        self.expect(self.try_sign_in(sub="welcome", email=None, name="Lee"), 201)

@@ -118,7 +118,7 @@ class AfterARestore(PeopleCase):
         self.act(newcomer, "revoke")
         self.configure(require={"email_verified": True})
         export.write_text(self.cli("events", "list", "-o", "ndjson").stdout)
-        log_key = self.server.data / "log.key"
+        log_key = self.server.saved_key()
         self.cli("restore", "--from", backup, "--data", restored.data, "--log-key", log_key)
         restored.start()
         self.root, self.anonymous = restored.client(self.server.root_token), restored.client()

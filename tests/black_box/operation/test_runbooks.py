@@ -192,13 +192,12 @@ class Runbooks(unittest.TestCase):
         stop, restore = steps_of("An old backup was restored")
         self.build_site()
         self.first.type("keyledger backups create --to backup")
-        self.first.type("keyledger erasures list --for-restore > erasures")
         usage = f"/v1/keys/{self.loyal.id}/usage"
         with self.customers(self.first) as seen:
             eventually(lambda: usage_counts(self.first.call("GET", usage)), 20, "usage to lose")
             for voter in reversed(self.voters):  # so the first one has the most events
                 voter.type(stop)
-            self.first.type(restore, BACKUP="backup", LIST="erasures")
+            self.first.type(restore, BACKUP="backup")
             self.finish(ledger=f"{self.first.data}.old")
 
         def billed() -> int:

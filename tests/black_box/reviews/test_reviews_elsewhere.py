@@ -50,7 +50,7 @@ class AfterLosses(ReviewSteps, TerminalCase):
         self.expect(self.decide(review, {late: "keep", doomed: "revoke"}))
         self.expect(self.close(review))
         export.write_text(self.cli("events", "list", "-o", "ndjson").stdout)
-        log_key = self.server.data / "log.key"
+        log_key = self.server.saved_key()
         self.cli("restore", "--from", backup, "--data", copy.data, "--log-key", log_key)
         copy.root_token = self.root.token
         self.server = copy.start()

@@ -57,7 +57,7 @@ class BackupCase(LedgerCase):
 
     @property
     def log_key(self):
-        return self.server.data / "log.key"
+        return self.server.saved_key()
 
     @property
     def copy_directory(self):

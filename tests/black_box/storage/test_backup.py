@@ -262,6 +262,7 @@ class FalseServers(BackupCase):
                     result, is_there = self.taken_from(self.archive[:cut], looks_whole)
                     self.assertEqual(result.returncode, UNAVAILABLE, result.stderr)
                     self.assertIn("interrupted", result.stderr)
+                    self.assertNotIn("https", result.stderr)
                     self.assertFalse(is_there)
         altered = bytearray(self.archive)
         altered[600] ^= 1  # in the checkpoint

@@ -8,9 +8,9 @@ import re
 import subprocess
 import tarfile
 
-from harness.program import BINARY, environment_of, run_program
+from harness.program import BINARY, environment_of, eventually, run_program
 
-from storage.backups import ERROR, INTEGRITY, USAGE, BackupCase
+from storage.backups import CONFLICT, ERROR, INTEGRITY, USAGE, BackupCase
 
 
 def crc32c(data):
@@ -59,7 +59,7 @@ class Streams(BackupCase):
         file.write_bytes(self.piped("backup", "--data", data, "--to", "-"))
         self.assertEqual(self.code(key.token, client=self.serve(data).client()), "revoked")
         said = self.restore(file, self.place("earlier"), "--until", revoked - 1).stdout
-        self.assertRegex(said, f"left out 1 revocation;.*\n  {key.id}")
+        self.assertRegex(said, f"repeated these restrictions:\n  key {key.id}: revoked")
 
     def test_a_bad_archive_restores_nothing(self):
         archive, data = self.piped("backup", "--to", "-"), self.place("data")
@@ -134,6 +134,25 @@ class Increments(BackupCase):
         self.assertIsNone(self.root.post("/v1/backups", {}).header("X-Backup-Notice"))
         self.blames(self.root.post("/v1/backups", {"have": 1, "reason": "nightly"}), "/have")
         self.problem(self.root.post("/v1/backups", b'{"have": ['), 400)
+
+    def test_a_backup_to_a_full_disk_does_not_silence_the_alert(self):
+        before = self.metrics()
+        access = {"KEYLEDGER_URL": f"http://127.0.0.1:{self.server.port}",
+                  "KEYLEDGER_TOKEN": self.server.root_token}
+        for command in ('--to - > /dev/full', '--to "$1"'):
+            script = f'trap "" XFSZ; ulimit -f 1; "$0" backups create {command}'
+
+            def attempt(script=script):
+                done = run_program("-c", script, BINARY, self.place("full"), binary="sh",
+                                   environment=access)
+                return done.returncode != CONFLICT and done
+
+            failed = eventually(attempt, 10, "the end of the previous backup")
+            self.assertEqual(failed.returncode, ERROR, failed)
+        eventually(lambda: self.root.post("/v1/backups").status == 200, 10, "an unstored backup")
+        self.assertEqual(self.metrics(), before)
+        self.take(self.place("stored"))
+        self.assertGreater(self.metrics()["last"], before["last"])
 
     def test_an_increment_counts_once_it_is_confirmed(self):
         before, path = self.metrics(), "/v1/backups:confirm"

@@ -43,7 +43,7 @@ class Backups(BucketBackupCase):
         self.verified(data, "--derived")
         self.assertEqual(self.code(key.token, client=self.serve(data).client()), "revoked")
 
-    def test_an_earlier_moment_lists_later_revocations_and_repeats_erasures(self):
+    def test_an_earlier_moment_repeats_later_revocations_and_erasures(self):
         self.back_up()
         kept, erased = self.key(self.home), self.key(self.home, owner="grace")
         event = self.history(erased.id)[0]
@@ -57,10 +57,10 @@ class Backups(BucketBackupCase):
         for moment in (event["seq"], event["time"]):
             data, said = self.bring_back("--until", moment, "--origin", "earlier")
             self.assertIn(second["madeAt"], said)
-            self.assertEqual(re.findall(r"^  (key_\w+)", said, re.M), [kept.id, erased.id])
+            self.assertEqual(re.findall(r"^  key (key_\w+)", said, re.M), [kept.id, erased.id])
             restored = self.serve(data)
             self.assertIsNone(self.owner(restored, erased))
-            self.assertEqual(self.code(kept.token, client=restored.client()), "valid")
+            self.assertEqual(self.code(kept.token, client=restored.client()), "revoked")
             self.assertNotEqual(self.code(later.token, client=restored.client()), "valid")
         self.assertIn("new prefix", self.backups.take(restored, status=CONFLICT))
 

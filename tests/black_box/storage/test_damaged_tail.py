@@ -88,7 +88,7 @@ class DamagedTail(LedgerCase):
         self.assert_serves()
         self.assertEqual([cause for cause, _ in recorded_losses(self.data)], ["recovery"])
 
-    def test_events_behind_the_damage_that_can_still_be_read_are_named(self):
+    def test_events_behind_the_damage_that_can_still_be_read_are_named_and_still_revoke(self):
         home = self.workspace()
         first, second = self.key(home), self.key(home)
         size = max(path.stat().st_size for path in (self.data / "ledger").glob("*.log"))
@@ -104,7 +104,9 @@ class DamagedTail(LedgerCase):
         self.damage(at=size + 16, count=16)
         said = self.recover()
         self.assertRegex(said, rf"KeyRevoked  {first.id}")
-        self.assert_serves(first, second)
+        self.assert_serves(second)
+        self.assertEqual(self.code(first.token, client=self.server.start().client()), "revoked")
+        self.server.stop()
 
     def test_a_ledger_that_is_whole_or_in_use_is_left_as_it_is(self):
         self.recover(status=7)

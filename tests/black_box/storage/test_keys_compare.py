@@ -69,7 +69,7 @@ class KeysCompare(MovedClockCase):
 
     def restore(self) -> None:
         self.export.write_text(self.command("events", "list", "-o", "ndjson").stdout)
-        backup, log_key = self.restored.directory / "backup", self.server.data / "log.key"
+        backup, log_key = self.restored.directory / "backup", self.server.saved_key()
         self.command(
             "restore", "--from", backup, "--data", self.restored.data, "--log-key", log_key
         )

@@ -1,7 +1,6 @@
 """Ledgers that are made of backups: whole, cut back, as another log; and damaged backups."""
 
 import fcntl
-import hashlib
 import itertools
 import os
 import shutil
@@ -119,13 +118,13 @@ class Restore(BackupCase):
         self.restore(self.backup, data, "--log-key", self.log_key)
 
     def test_a_directory_with_a_ledger_is_left_as_it_is(self):
-        before = hashlib.sha256(self.log_key.read_bytes()).hexdigest()
+        before = (self.server.data / "log.key").read_bytes()
         result = self.restore(self.backup, self.server.data, status=CONFLICT)
         self.assertIn("nothing was changed", result.stderr)
-        self.assertEqual(hashlib.sha256(self.log_key.read_bytes()).hexdigest(), before)
+        self.assertEqual((self.server.data / "log.key").read_bytes(), before)
         data = self.place("with-key")
         data.mkdir()
-        shutil.copy(self.log_key, data)
+        shutil.copy(self.log_key, data / "log.key")
         self.restore(self.backup, data, status=CONFLICT)
         self.assertEqual(os.listdir(data), ["log.key"])
         # What a restoration left that was cut short gives way, but for a key.
@@ -206,9 +205,10 @@ class Restore(BackupCase):
         self.restore(self.server.directory, data, status=NOT_FOUND)
         self.assertEqual(run_program("restore", "--from", self.backup).returncode, USAGE)
 
-    def cut_back(self, until):
+    def cut_back(self, until, *flags):
         data = self.place(f"cut-{until}")
-        said = self.restore(self.backup, data, "--until", until, "--origin", "keys.example/before")
+        said = self.restore(self.backup, data, "--until", until, "--origin", "keys.example/before",
+                            *flags)
         vkey = said.stdout.splitlines()[-1]
         self.assertTrue(vkey.startswith("keys.example/before+"), said.stdout)
         self.verified(data, "--derived")
@@ -222,14 +222,14 @@ class Restore(BackupCase):
                 data, vkey = self.cut_back(until)
                 restored = self.serve(data)
                 root = restored.client(restored.root_token)
-                self.assertEqual(self.verify(self.doomed.token, restored.client())["code"], "valid")
+                self.assertEqual(self.verify(self.doomed.token, restored.client())["code"],
+                                 "revoked")
                 self.assertEqual(self.verify(self.key_.token, restored.client())["code"], "valid")
                 self.assertEqual(root.get("/v1/ledger/key").body.decode().strip(), vkey)
                 self.assertEqual(root.get("/readyz").status, 200)
                 stated = self.expect(root.get("/v1/events?type=LogKeyRotated"))["items"]
                 self.assertEqual([event["data"]["before"] for event in stated], [self.vkey])
                 self.assertIn("restored from a backup", stated[0]["reason"])
-                self.expect(root.post(f"/v1/keys/{self.doomed.id}:revoke", {}))
                 path = f"/v1/workspaces/{self.home}/keys"
                 again = root.post(path, self.body, headers=self.idempotent)
                 self.assertEqual(again.json["key"]["id"], self.once["key"]["id"])
@@ -239,7 +239,7 @@ class Restore(BackupCase):
     def test_every_prefix_of_a_ledger_is_a_ledger(self):
         for until in range(0, self.revoked, 3):
             with self.subTest(until=until):
-                data, _ = self.cut_back(until)
+                data, _ = self.cut_back(until, "--undo-restrictions")
                 lines = run_program("audit", "export", "--data", data).stdout.splitlines()
                 # An event names the key. A ledger cut before its FormatRaised gets one too.
                 self.assertEqual(len(lines), until + (3 if until == 0 else 2))

@@ -76,7 +76,7 @@ class RestoreRecord(BackupCase):
                 self.assertIn(f"restored {kept} events", said)
                 self.assertEqual(recorded_losses(self.place(name)), [])
                 if name == "keyless":
-                    shutil.copy(self.log_key, self.place(name))
+                    shutil.copy(self.log_key, self.place(name) / "log.key")
                 self.serve(self.place(name)).stop()
                 self.assert_recorded(self.place(name), kept)
 
@@ -135,7 +135,7 @@ class RestoreRecord(BackupCase):
             with self.subTest(name):
                 data = shutil.copytree(self.backup, self.place(name))
                 if name == "new-root":
-                    shutil.copy(self.log_key, data)
+                    shutil.copy(self.log_key, data / "log.key")
                 if command:
                     self.program(*command, "--data", data)
                 self.serve(data, *flags).stop()

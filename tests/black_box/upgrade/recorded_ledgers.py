@@ -202,7 +202,8 @@ class ReleasedLedger:
 
     def test_its_backup_is_restored(self):
         ledger = self.ledger()
-        source = ("--from", self.kept / "backup", "--log-key", self.stopped / "log.key")
+        key = shutil.copy(self.stopped / "log.key", ledger.directory / "saved.key")
+        source = ("--from", self.kept / "backup", "--log-key", key)
         ledger.run("restore", *source, "--data", ledger.data)
         self.assert_answers(ledger.start(), self.answers)
         ledger.stop()
