@@ -44,18 +44,20 @@ std::optional<bool> has_same_event(const EventLog& one, const EventLog& other, s
     return ours->leaf == theirs->leaf;
 }
 
-Result<std::unique_ptr<RocksdbLog>, Failure> open_despite_damage(const std::string& data) {
+// Has both a log and a problem if the write-ahead log is damaged.
+Result<OpenedLedger, Failure> open_despite_damage(const std::string& data) {
     TRY(require_ledger(data, Access::read));
     if (const auto irregular = irregular_in(data)) return Failure{*irregular, ExitCode::integrity};
     OpenedLedger ledger = open_ledger_to_read(data, {});
-    if (ledger.log) return std::move(ledger.log);
+    if (ledger.log) return ledger;
     OpenOptions options;
     options.directory = ledger_path(data);
     options.mode = OpenOptions::Mode::read_only;
     options.damage = OpenOptions::Damage::leave_out;
     auto rest = RocksdbLog::open(std::move(options));
     if (!rest) return Failure{ledger.problem, ledger.exit_code};
-    return std::move(*rest);
+    ledger.log = std::move(*rest);
+    return ledger;
 }
 
 // Gives `take` every event from `seq` on that can be read, and returns how many can't.
@@ -170,15 +172,16 @@ private:
                 warn_of_damage(copy, opened.error().what);
                 continue;
             }
-            const EventLog& log = **opened;
+            const EventLog& log = *opened->log;
             if (has_same_event(ledger_.log, log, 0) == false) {
                 if (!copy.is_required) continue;
                 return Failure{copy.name + " belongs to another ledger", ExitCode::usage};
             }
+            if (!opened->problem.empty()) warn_of_damage(copy, opened->problem);
             std::uint64_t shared = std::min(ledger_.kept, log.next_seq());
             if (has_same_event(ledger_.log, log, shared - 1) != true) shared = 0;
             if (shared < log.next_seq() || !events_behind(log).empty())
-                opened_.push_back({&copy, std::move(*opened), shared});
+                opened_.push_back({&copy, std::move(opened->log), shared});
         }
         std::ranges::stable_sort(opened_, std::greater(), &OpenedCopy::events);
         return {};
@@ -239,6 +242,7 @@ private:
                                             : "repeated these restrictions",
                                    restricted_);
         done_.told += listed_under("can't repeat these changes, so do that yourself", manual_);
+        if (!done_.is_complete) done_.told += "the ledger refused some: see the errors above\n";
         if (has_restricted_admin_)
             done_.told += "if no root key works now, create one with `keyledger init --recover`\n";
     }
