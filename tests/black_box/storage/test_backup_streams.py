@@ -137,14 +137,17 @@ class Increments(BackupCase):
 
     def test_a_backup_to_a_full_disk_does_not_silence_the_alert(self):
         before = self.metrics()
-        access = {"KEYLEDGER_URL": f"http://127.0.0.1:{self.server.port}",
-                  "KEYLEDGER_TOKEN": self.server.root_token}
-        for command in ('--to - > /dev/full', '--to "$1"'):
+        access = {
+            "KEYLEDGER_URL": f"http://127.0.0.1:{self.server.port}",
+            "KEYLEDGER_TOKEN": self.server.root_token,
+        }
+        for command in ("--to - > /dev/full", '--to "$1"'):
             script = f'trap "" XFSZ; ulimit -f 1; "$0" backups create {command}'
 
             def attempt(script=script):
-                done = run_program("-c", script, BINARY, self.place("full"), binary="sh",
-                                   environment=access)
+                done = run_program(
+                    "-c", script, BINARY, self.place("full"), binary="sh", environment=access
+                )
                 return done.returncode != CONFLICT and done
 
             failed = eventually(attempt, 10, "the end of the previous backup")

@@ -47,6 +47,10 @@ class NewerCopies(BackupCase):
         assert erasure.status < 300, erasure
         for path in (f"/v1/webhooks/{cls.hook}", f"/v1/edge-groups/{cls.group}"):
             assert cls.root.delete(path).status < 300
+        seq = cls.root.get("/livez").seq
+        eventually(
+            lambda: int(cls.root.get("/checkpoint").body.split()[1]) > seq, 10, "a signature"
+        )
         case.take(cls.later)
 
     def ask(self, server: Server, *arguments: object) -> str:
@@ -81,7 +85,9 @@ class NewerCopies(BackupCase):
         said = self.restore(self.backup, data, "--log-key", link).stdout
         self.assertIn(f"key {self.keys['revoked'].id}: revoked", said)
         server = self.assert_repeated(data)
-        self.ask(server, "keys", "compare", "--with", self.later, "--revoke", "--bring-back", "--yes")
+        self.ask(
+            server, "keys", "compare", "--with", self.later, "--revoke", "--bring-back", "--yes"
+        )
         self.assertEqual(self.code(self.new_token, client=server.client()), "valid")
         server.stop()
         self.assertEqual([cause for cause, _ in recorded_losses(data)], ["restore"])
@@ -152,12 +158,15 @@ class DamagedCopy(BackupCase):
         key, backup, old, data = self.key(home), *map(self.place, ("backup", "old", "data"))
         self.take(backup)
         size = max((self.server.data / "ledger").glob("*.log")).stat().st_size
-        self.grow(home, calls=1)
+        # They fill more than the block of 32 KiB that the damage takes.
+        items = [{"digest": f"sha256:{i:064x}", "name": "n", "scopes": []} for i in range(300)]
+        imported = {"items": [item | {"environment": "live"} for item in items]}
+        self.expect(self.root.post(f"/v1/workspaces/{home}/keys:import", imported), 201)
         self.act(key.id, "revoke")
         with self.server.paused():
             shutil.copytree(self.server.data, old, ignore=shutil.ignore_patterns("reserve"))
         with max((old / "ledger").glob("*.log")).open("r+b") as log:
-            log.seek(size + 100_000)
+            log.seek(size + 16)
             log.write(b"\xff" * 64)
         said = self.restore(backup, data, "--log-key", old / "log.key")
         self.assertRegex(said.stderr, "warning: restrictions and erasures in .* may be lost")
