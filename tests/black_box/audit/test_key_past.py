@@ -99,7 +99,10 @@ class Migrated(PastCase):
 
     def test_lists_go_by_the_past_until_the_ledger_knows_better(self) -> None:
         def unused() -> int:
-            return int(self.expect(self.root.get(f"{self.keys}?counts=true"))["counts"]["unused"])
+            listed = self.expect(self.root.get(f"{self.keys}?counts=true"))["counts"]
+            overview = self.expect(self.root.get(f"/v1/workspaces/{self.home}?counts=true"))
+            self.assertEqual(overview["keyCounts"]["unusedFor90d"], listed["unusedFor90d"])
+            return int(listed["unusedFor90d"])
 
         self.restart()
         self.assertEqual(self.names("unusedSince=-90d"), ["idle", "never"])
