@@ -45,7 +45,8 @@ bool is_kong_configuration(std::string_view beginning) {
                ((first.starts_with('_') || is_one_of(also_columns, first)) &&
                 (rest.contains("\"_format_version\"") || rest.contains("\"consumers\"")));
     }
-    return std::ranges::any_of(std::views::split(beginning, '\n'), [&](const auto& characters) {
+    const char line_end = beginning.contains('\n') ? '\n' : '\r';
+    return std::ranges::any_of(std::views::split(beginning, line_end), [&](const auto& characters) {
         const std::string_view line(characters);
         const std::size_t colon = line.find(':');
         if (colon == line.npos) return false;

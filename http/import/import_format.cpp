@@ -165,7 +165,9 @@ ImportRow ImportFormat::read(std::string_view record, std::uint64_t line) {
     }
     if (kind_ == Kind::json_lines || kind_ == Kind::json_values) return read_json(record, line);
     split_cells(record, kind_ == Kind::table ? separator_ : '\n', row_.texts);
-    return read_cells(line, record.starts_with('#'));
+    // Base64 can begin with slashes.
+    const bool has_slashes = record.starts_with("//") && !holds_credential(row_.columns[0]->use);
+    return read_cells(line, record.starts_with('#') || record.starts_with("-- ") || has_slashes);
 }
 
 // The separator is what makes most cells. A first line without names of columns is a key already.
@@ -299,7 +301,7 @@ ImportRow ImportFormat::read_cells(std::uint64_t line, bool is_comment) {
     // Its other cells may be those of a key that somebody has commented out.
     if (is_comment) {
         return {.problem =
-                    "begins with #, like a comment: remove the line, or put its first cell "
+                    "begins like a comment: remove the line, or put its first cell "
                     "in quotation marks"};
     }
     // Without a heading, nothing but its form tells a token from a word such as COMMIT.

@@ -75,7 +75,8 @@ std::optional<Timestamp> past_time_in(const RowCell& cell, ImportPlan& plan,
 // A column without any time may be one that the old system never filled in.
 bool says_never_used(RowParts& parts) {
     const RowCell used = parts[ColumnKind::last_used];
-    if (written_truth(parts[ColumnKind::never_used].text).value_or(false)) return true;
+    if (const RowCell stated = parts[ColumnKind::never_used])
+        return written_truth(stated.text).value_or(false);
     if (!used.column || (used && !says_no_start(used.text))) return false;
     const std::string word = plain_word(used.text);
     return word == "never" || (used.column->needs_value && word != "na");

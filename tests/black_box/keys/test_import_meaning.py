@@ -54,7 +54,8 @@ class ImportMeaning(TerminalCase):
         self.assertEqual(self.keys(), [])
 
     def test_a_row_that_is_commented_out_becomes_no_key(self) -> None:
-        self.stops(f"name,hash\n#old,{sha256(self.a)}\n", "-:2: begins with #")
+        for mark in ("#", "//", "-- "):
+            self.stops(f"name,hash\n{mark}old,{sha256(self.a)}\n", "-:2: begins like a comment")
         self.move(f'name,hash\n"#general",{sha256(self.a)}\n')
         self.assertEqual([key["name"] for key in self.keys()], ["#general"])
 
@@ -107,6 +108,10 @@ class ImportMeaning(TerminalCase):
         other = CONSUMER.format(self.b).replace("ada", "bob")
         self.stops(f"_workspace: a\n{self.kong}---\n_workspace: b\n{other}", "several of Kong's")
 
+    def test_a_kong_file_is_recognized_with_any_line_ends(self) -> None:
+        for end in ("\r\n", "\r"):
+            self.move(self.kong.replace("\n", end), "--dry-run")
+
     def test_a_list_needs_as_many_keys_as_its_total(self) -> None:
         first, second = (
             json.dumps({"items": [{"hash": sha256(token)}], "total": 2}) + "\n"
@@ -156,6 +161,16 @@ class ImportMeaning(TerminalCase):
             self.pasts("createdAt", "lastUsedAt", "hint"),
             [[day, None, None], [day, day, "uk_1"], [day, day, "ba_1"], [None, day, "sk-...abcd"]],
         )
+
+    def test_the_apis_own_fields_of_the_past_keep_their_meaning(self) -> None:
+        rows = (
+            {"lastUsedAt": "2024-01-01T00:00:00Z"},
+            {"lastUsedAt": None, "neverUsed": False, "hint": "sk_ab"},
+            {"neverUsed": True},
+        )
+        keys = [{"digest": f"sha256:{secrets.token_hex(32)}"} | row for row in rows]
+        self.move("".join(json.dumps(key) + "\n" for key in keys))
+        self.assertEqual(self.pasts("neverUsed"), [[False], [False], [True]])
 
     def test_a_time_that_cannot_be_read_stays_unknown_and_is_named(self) -> None:
         said = self.move(f"hash,created,last_used\n{sha256(self.a)},03/04/2024,soon\n")
