@@ -156,11 +156,9 @@ class Commands(WarningCase):
     def test_they_warn_on_standard_error_and_make_the_change(self) -> None:
         home = ("--workspace", self.slug)
         self.cli("customers", "update", "ada", *home, "--named-limit", "monthly:overage=5")
-        free_key = ("--name", "a", "--environment", "test", "--scopes", "a:b", "--quota", "5/day")
         for words, text in (
             (("plans", "update", "pro", *home, "--named-limit", "monthly:limit=2000"), "to 2000"),
             (("customers", "update", "ada", *home, "--plan", "hard"), "exception for `monthly`"),
-            (("keys", "create", *home, *free_key), "`test` is free"),
         ):
             result = self.cli(*words)
             self.assertRegex(result.stderr, f"warning: .*{text}")

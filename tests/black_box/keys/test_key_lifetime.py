@@ -90,7 +90,10 @@ class MaxKeyLifetime(LimitCase, TerminalCase):
         key, chosen = self.key(self.home), self.key(self.home, expiresAt="30d")
         for days in (30, 180, 60):
             self.expect(self.root.patch(self.path, {"maxKeyLifetime": f"{days}d"}))
-            copy, dated = (self.one("keys", "create", "--like", one.id) for one in (key, chosen))
+            copy, dated = (
+                self.one("keys", "create", "--like", one.id, environment=self.clock.environment)
+                for one in (key, chosen)
+            )
             self.assertEqual(lifetime(copy["key"]), days * DAY)
             self.assertEqual(lifetime(self.rotated(key)), days * DAY)
             for document in (dated["key"], self.rotated(chosen)):

@@ -92,4 +92,5 @@ class OlderFormat(TerminalCase):
             slug = self.workspace(requireCustomer=None)
             shown = self.expect(self.root.get(f"/v1/workspaces/{slug}"))
             self.assertIs(shown.get("requireCustomer"), stated)
+            self.restart()  # the status may lag behind the ledger
             self.assertEqual(self.expect(self.root.get("/v1/cluster"))["format"], format)
