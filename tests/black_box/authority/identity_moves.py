@@ -64,8 +64,9 @@ class IdentityMoves:
         yield from self.configure()
         for way in WAYS_TO_END:
             for _ in range(3):  # the walk sends a few requests to a wrong path
+                first = len(self.walk.steps)
                 yield from self.end_invitation(*way, self.walk.root)
-                if self.walk.steps[-1].answer.status != 404:
+                if not any(step.prefix for step in self.walk.steps[first:]):
                     break
         guest = self.provider.person("lapsed", groups=["admins"])
         body = {"email": guest["email"], "role": "auditor", "expiresAt": "+5m"}
