@@ -87,8 +87,9 @@ void show_readiness(const NodeFacts& node, Exchange& exchange) {
     const ReadLeaseHolder* holder = exchange.cluster ? exchange.cluster : exchange.read_leases;
     const bool current = !holder || holder->is_current();
     const bool stray = node.is_stray.load();
-    const bool ready =
-        whole && serving && !stray && (current || is_ready_while_stale(node, *holder, required));
+    const bool removed = !current && exchange.cluster && !exchange.cluster->status().is_member;
+    const bool ready = whole && serving && !stray && !removed &&
+                       (current || is_ready_while_stale(node, *holder, required));
     const std::string_view word = !whole     ? "quarantined"
                                   : !serving ? "stopping"
                                   : stray    ? "other_ledger"

@@ -67,10 +67,14 @@ class Life(ClusterCase):
         if leader is node:
             self.expect(node.patient_root().post("/v1/cluster:transfer", {}))
             leader = self.cluster.wait_for_leader(other_than=node)
+        check = {"token": self.key(leader, self.workspace(leader, onStale="serve")).token}
+        eventually(lambda: node.client().post("/v1/verify", check).json.get("valid"), 10)
         self.expect(leader.patient_root().delete(f"/v1/cluster/nodes/{node_id}"))
         eventually(lambda: self.cluster.has(3), 20)
         eventually(lambda: not node.is_ready(), 10)
         eventually(lambda: not node.status()["member"], 10, "a node that knows that it was removed")
+        self.assertEqual(node.client().post("/v1/verify", check).status, 503)
+        self.assertEqual(node.client().get("/readyz?require=answers").status, 503)
         with within(5 * PATIENCE, "a refusal that needs no leader"):
             refused = node.root().post("/v1/workspaces", {})
         self.assertEqual(refused.status, 503, refused)

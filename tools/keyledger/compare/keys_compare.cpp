@@ -281,7 +281,11 @@ private:
         } else if (lost_.is_exact) {
             key = with_lost_changes({}, lost);
             const Resource resource{text_at(value_at(key, "resource"), "kind"), {}};
-            if (lost.revoked ? lacks_block_record(id, key) : !is_sign_in(lost.workspace, resource))
+            // Even a revoked invitation keeps its person from a stronger role.
+            const bool is_invited =
+                text_at(key, "origin") == "person" && value_at(key, "metadata").find("invited");
+            if (lost.revoked ? is_invited || lacks_block_record(id, key)
+                             : !is_sign_in(lost.workspace, resource))
                 difference.lose("created", key);
             const bool is_blocked = lost.revoked ? has_subject(key) : lost.suspended == true;
             if (is_blocked && could_sign_in(key))
