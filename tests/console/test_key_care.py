@@ -38,6 +38,24 @@ class Care(BrowserCase):
         page = self.signed_in(f"#/keys/{made.json['items'][0]['id']}")
         expect(page.locator("aside", has_text="Imported hash")).to_contain_text("sha512")
 
+    def test_an_imported_keys_past_is_shown_as_the_old_systems_word(self):
+        usual = {"environment": "live", "scopes": ["leads:read"]}
+        past = {"createdAt": "-400d", "lastUsedAt": "-200d", "hint": "sk_live_3ZsK"}
+        items = [
+            usual | {"name": "Forgotten", "digest": "sha256:" + "c1" * 32} | past,
+            usual | {"name": "Untold", "digest": "sha256:" + "c2" * 32},
+        ]
+        made = self.root.post("/v1/workspaces/hostreach/keys:import", {"items": items})
+        told = "according to the old system"
+        page = self.signed_in(f"#/keys/{made.json['items'][0]['id']}")
+        expect(page.locator("aside", has_text="sk_live_3ZsK").get_by_text(told)).to_have_count(3)
+        for screen, cell in ("#/keys", "sk_live_3ZsK"), ("#/reports/dormant", "200"):
+            page = self.signed_in(screen)
+            row = page.get_by_role("row", name="Forgotten")
+            expect(row).to_contain_text(cell)
+            expect(row).to_contain_text(told)
+        expect(page.get_by_text("whose past is unknown")).to_be_visible()
+
     def test_an_old_secret_that_is_still_used_can_be_ended(self):
         key, old = self.key(name="Rotated")
         rotated = self.root.post(f"/v1/keys/{key['id']}:rotate", {"grace": "1h"})
