@@ -13,6 +13,8 @@ class ClockSetBack(LimitCase):
         self.clock.move(HOUR)
         self.patch(key, name="an hour ahead")
         self.clock.move(-HOUR)
+        self.clock.stop_ledger_time()
+        self.addCleanup(self.clock.move, 0)
         for _ in range(10):
             for cost, heir in ((1, "bo"), (100, "ada")):
                 self.spend(key, cost)

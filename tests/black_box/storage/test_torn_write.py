@@ -51,6 +51,10 @@ class TornWrite(LedgerCase):
         self.home = self.workspace()
         self.kept = self.key(self.home)
 
+    @classmethod
+    def tearDownClass(cls):
+        """The tests leave their servers killed."""
+
     def wait_for_checkpoint(self):
         newest = self.root.get("/livez").seq
         file = self.data / "checkpoint"
