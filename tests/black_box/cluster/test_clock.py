@@ -204,7 +204,7 @@ class ClocksThatAreSet(unittest.TestCase):
         self.addCleanup(self.cluster.close)
         self.home = ClusterCase.workspace(self, self.cluster.wait_for_leader())
 
-    expect = ClusterCase.expect
+    expect, format = ClusterCase.expect, ClusterCase.format
 
     def make_key(self, node):
         """When the key was created, as the ledger says; asked for until some node leads."""
