@@ -61,7 +61,7 @@ class ServedReports(ReportCase):
         self.act(longest, "rotate")
         self.assertEqual(listed("true"), [endless, long, revoked])
         self.assertEqual(listed("false"), [short, longest])
-        self.cli(*update, "")
+        self.cli(*update, "unlimited")
         self.act(endless, "revoke")
         reader = self.admin(["events:read", "keys:read"])
         target = f"over-lifetime?workspace={slug}&asOf={seq}"

@@ -143,8 +143,7 @@ class Answers(StandInCase):
                        "--as-of", "30").stdout
         self.assertEqual([json.loads(line) for line in out.splitlines()], [item, item])
         self.assertEqual([parse_qs(urlsplit(asked[1]).query).get("cursor") for asked in server.asked],
-                         [None, ["next one"], ["last"], None])
-        self.assertEqual(server.asked[3][1], "/v1/workspaces/acme")
+                         [None, ["next one"], ["last"]])
         self.assertEqual(parse_qs(urlsplit(server.asked[0][1]).query)["asOf"], ["30"])
 
     def test_usage_says_that_there_are_more_lines_than_it_shows(self):

@@ -153,8 +153,8 @@ class KeysLikeOthers(TerminalCase):
         slug = self.workspace()
         for flag, *values in (
             ("--scopes", "*", "b:read,a:read"),
-            ("--expires-at", "30d", "7d", "2080-01-01", ""),
-            ("--rate-limit", "5/60s", "5/1h", ""),
+            ("--expires-at", "30d", "7d", "2080-01-01", "never"),
+            ("--rate-limit", "5/60s", "5/1h", "unlimited"),
             ("--quota", "5/24h", "5/month", "5/never"),
             ("--allowed-ips", "10.0.0.2,10.0.0.1/32", "2001:DB8::1"),
             ("--metadata", '{"b": 1, "a": 2}', '{"b": 1}'),
