@@ -269,6 +269,7 @@ add_library(tools_commands STATIC
     offline/folder_proof.cpp
     offline/merged_rows.cpp
     offline/personal_check.cpp
+    offline/older_cells.cpp
     offline/report_comparison.cpp
     offline/saved_report.cpp
     offline/saved_review.cpp

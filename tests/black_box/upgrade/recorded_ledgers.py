@@ -74,6 +74,26 @@ def differences(old, new, place=""):
         yield f"{place}: {str(old)[:300]} became {str(new)[:300]}"
 
 
+def limited_times(ledger):
+    """When a limit last denied a key, for each row of the ledger's checks."""
+    events = ledger.read("/v1/events?type=KeysUsed&limit=1000")["body"]["items"]
+    rows = (row for event in events for row in event["data"]["rows"])
+    return {row["last"] for row in rows if row["outcome"] in ("rate_limited", "quota_exceeded")}
+
+
+def with_limited_uses(old, new, limited):
+    """`old` as it reads now that a denial by a limit is a use, which no release has counted."""
+    if isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        return [with_limited_uses(*pair, limited) for pair in zip(old, new, strict=True)]
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return old
+    found = {name: with_limited_uses(one, new.get(name), limited) for name, one in old.items()}
+    used = new.get("lastUsedAt")
+    if "lastUsedAt" in old and used in limited and used > (old["lastUsedAt"] or ""):
+        found["lastUsedAt"] = used
+    return found
+
+
 def checks_of_accounts(reads):
     """The sum of their keys' checks, by the path of each account's usage."""
     usage, checks = "/usage?bucket=1d&since=-9d", collections.Counter()
@@ -111,8 +131,8 @@ class ReleasedLedger:
         if found:
             self.fail(f"{len(found)} differences with seed {SEED}:\n" + "\n".join(found[:20]))
 
-    def assert_same_reads(self, released, todays):
-        released = dict(released)
+    def assert_same_reads(self, released, todays, limited):
+        released = with_limited_uses(released, todays, limited)
         faulty = checks_of_accounts(released) if self.commit in BEFORE_0_4_0 else {}
         for path, checks in faulty.items():
             old, new = released.pop(path)["body"], todays[path]["body"]
@@ -121,9 +141,8 @@ class ReleasedLedger:
 
     def assert_reads(self, ledger, answers):
         """Returns the events that have been added."""
-        self.assert_same_reads(
-            answers["reads"], {one: ledger.read(one) for one in answers["reads"]}
-        )
+        todays = {one: ledger.read(one) for one in answers["reads"]}
+        self.assert_same_reads(answers["reads"], todays, limited_times(ledger))
         events, count = (
             ledger.read("/v1/events?limit=1000")["body"]["items"],
             len(answers["events"]),

@@ -8,7 +8,7 @@ from harness.receiver import ALLOW_LOOPBACK
 
 from upgrade import recording
 from upgrade.history import History, Ledger, answers_of, verdicts_of
-from upgrade.recorded_ledgers import add_ledger_case
+from upgrade.recorded_ledgers import add_ledger_case, limited_times
 from upgrade.released import RELEASE, RELEASED_FORMATS, TODAY
 
 
@@ -47,7 +47,8 @@ class Fresh:
         self.assert_verifies(ledger, self.stopped / "checkpoint")
         ledger.start()
         # The other way round, since today's answers may have more members.
-        self.assert_same_reads({path: ledger.read(path) for path in today["reads"]}, today["reads"])
+        released = {path: ledger.read(path) for path in today["reads"]}
+        self.assert_same_reads(released, today["reads"], limited_times(ledger))
         self.assert_says_the_same(verdicts_of(ledger, today["tokens"]), today["verdicts"])
 
 

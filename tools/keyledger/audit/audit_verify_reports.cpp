@@ -31,6 +31,8 @@ constexpr std::size_t listed_files_max = 10'000;
 constexpr std::uint32_t first_format_with_salts = 6;
 // And none that knows this one merges rows.
 constexpr std::uint32_t first_format_with_standings = 7;
+// From this one on, they count a denial by a limit as a use.
+constexpr std::uint32_t first_format_with_limited_uses = 8;
 
 // The version's three numbers in a head's `program`, such as "keyledger 0.5.0+3.g1a2b (reports 3)",
 // and then the form of its reports. What it doesn't state is 0.
@@ -122,6 +124,9 @@ public:
         folder_.has_merged_rows = folder_.is_from_export
                                       ? !folder_.has_held_scopes
                                       : format_of_servers() < first_format_with_standings;
+        folder_.has_older_cells =
+            !folder_.counts_unknown_pasts ||
+            (!folder_.is_from_export && format_of_servers() < first_format_with_limited_uses);
         ProgressLine progress;
         const auto written = run_report(api_, options_, api_.caller(), *this, progress);
         progress.clear();

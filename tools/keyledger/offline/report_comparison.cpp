@@ -6,6 +6,7 @@
 #include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/log/tree_rows.hpp"
+#include "tools/keyledger/offline/older_cells.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <algorithm>
@@ -255,11 +256,18 @@ std::string ReportComparison::differences(const ReportCells& saved, const Row& r
         return (!folder_.has_held_scopes || folder_.has_merged_rows) &&
                is_standing_cell(name, report_);
     };
+    const auto is_older = [&](const std::string& name) {
+        if (!folder_.has_older_cells ||
+            !has_older_meaning(folder_.replayed->history(), recomputed_.head, saved, right, name))
+            return false;
+        unchecked_.insert(name + " where version 0.6.0 and older count fewer checks");
+        return true;
+    };
     std::size_t shared = 0;
     for (const auto& [name, value] : saved) {
         const auto other = right.find(name);
         if (other == right.end()) {
-            found.push_back(name + " was added as " + shown_cell(value));
+            if (!is_older(name)) found.push_back(name + " was added as " + shown_cell(value));
             continue;
         }
         ++shared;
@@ -270,7 +278,7 @@ std::string ReportComparison::differences(const ReportCells& saved, const Row& r
             unchecked_.insert(name);
         else if (name == "scopes" && value != other->second && shows_plans_scopes(right, value))
             unchecked_.insert("scopes where version 0.5.0 shows those of a key's plan");
-        else if (!is_same_cell(value, other->second))
+        else if (!is_same_cell(value, other->second) && !is_older(name))
             found.push_back(name + " is " + shown_cell(value) + ", expected " +
                             shown_cell(other->second));
     }

@@ -34,6 +34,7 @@ struct ComparedFolder {
     bool has_held_scopes = true;       // as programs after 0.5.0 do
     bool counts_unknown_pasts = true;  // as programs after 0.6.0 do
     bool has_merged_rows = false;      // because 0.5.0 or older computed them; see merged_rows.hpp
+    bool has_older_cells = false;      // likewise, up to 0.6.0; see older_cells.hpp
     bool is_from_export = false;
     bool is_strict = false;
     std::vector<std::string> asked_scopes{};
