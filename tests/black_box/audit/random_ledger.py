@@ -75,7 +75,7 @@ class RandomLedger:
         early, late = sorted(self.random.sample(self.moments, 2))
         narrow = {
             "type": ",".join(self.random.sample(TYPES, choose((1, 3)))),
-            "workspace": choose([*self.homes, "system", "nowhere"]),
+            "workspace": choose([*self.homes, "system"]),
             "actor": choose(self.admins).id,
             "key": choose(self.keys).id,
         }

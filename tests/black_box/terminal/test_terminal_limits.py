@@ -163,7 +163,7 @@ class Settings(LimitCase):
         self.assertEqual(made["maxKeyLifetime"], "90d")
         update = ("workspaces", "update", "short", "--max-key-lifetime")
         self.assertIn("--max-key-lifetime: ", self.cli(*update, "soon", status=USAGE).stderr)
-        self.assertNotIn("maxKeyLifetime", self.one(*update, ""))
+        self.assertNotIn("maxKeyLifetime", self.one(*update, "unlimited"))
 
 
 class Balances(LimitCase):
@@ -225,7 +225,7 @@ class Reports(LimitCase):
         seq = self.one(*update, "90d")["seq"]
         self.act(self.create()["id"], "rotate")
         self.assertEqual(list(self.by_id(*report)), [endless, long])
-        self.cli(*update, "")
+        self.cli(*update, "unlimited")
         # Without workspaces:read, the report finds the maximum in the events.
         for token in (None, self.admin(["keys:read", "events:read"]).token):
             self.assertEqual(self.items(*report, token=token), [])
