@@ -111,6 +111,19 @@ class Products(PortalCase):
         expect(portal.get_by_text("No keys yet")).to_be_visible()
         self.assert_quiet("Clipboard API has been blocked")
 
+    def test_a_key_with_other_scopes_than_the_sessions_can_only_be_revoked(self):
+        for name, scopes in (("Narrow", ["leads:read"]), ("Wide", [])):
+            body = {"name": name, "environment": "live", "scopes": scopes, "owner": self.id()}
+            made = self.root.post("/v1/workspaces/hostreach/keys", body)
+            self.assertEqual(made.status, 201, made.body)
+        portal = self.open(scopes=["leads:read"], locale="en")
+        expect(portal.get_by_role("button", name="Rotate Narrow")).to_be_visible()
+        expect(portal.get_by_role("button", name="Rotate Wide")).to_have_count(0)
+        portal.get_by_role("button", name="Revoke Wide").click()
+        portal.get_by_role("button", name="Revoke key").click()
+        expect(portal.get_by_text("“Wide” is revoked.")).to_be_visible()
+        self.assertEqual(self.verify(made.json["token"])["code"], "revoked")
+
     def code_for_agent(self, token):
         resource = {"kind": "agent", "id": "agent_123"}
         return self.anonymous.post("/v1/verify", {"token": token, "resource": resource}).json[
