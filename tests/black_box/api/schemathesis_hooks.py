@@ -4,6 +4,7 @@ import gc
 import itertools
 import os
 import random
+import re
 
 import schemathesis
 from harness.budget import SEED, budget
@@ -80,6 +81,21 @@ def pin_list(query):
         query.pop("asOf", None)
 
 
+def pin_filters(query):
+    """No schema can say which events, environments, plans and keys a filter can name."""
+    for name in ("asOf", "at"):
+        if name in query:
+            query[name] = re.sub(r"^\d+(?=@|$)", "1", str(query[name]))
+    existing = {
+        "environment": "live",
+        "plan": os.environ["KEYLEDGER_PLAN"],
+        "account": os.environ["KEYLEDGER_ACCOUNT"],
+        "key": os.environ["KEYLEDGER_KEY"],
+        "keys": os.environ["KEYLEDGER_KEY"],
+    }
+    query.update({name: value for name, value in existing.items() if name in query})
+
+
 @schemathesis.hook
 def filter_case(context, case):
     """Each operation gets each kind of valid and invalid request once, and a share of the rest."""
@@ -98,8 +114,9 @@ def before_call(context, case, kwargs):
         pin_meters(case.body)
     if case.meta.generation.mode.is_positive and case.path in KEY_READS:
         pin_list(case.query or {})
-    # `endedAfter` excludes `period`, and `owners` excludes paging.
     if case.meta.generation.mode.is_positive and case.query:
+        pin_filters(case.query)
+        # `endedAfter` excludes `period`, and `owners` excludes paging.
         if "endedAfter" in case.query:
             case.query.pop("period", None)
         if isinstance(case.body, dict) and case.body.get("owners"):
