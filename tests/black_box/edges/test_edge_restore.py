@@ -27,10 +27,11 @@ class RestoreCase(EdgeCase):
         self.backup = self.server.directory / f"backup-{home}"
         self.cli("backup", "--to", self.backup)
 
-    def restore(self):
+    def restore(self, *flags):
         self.server.stop()
         key, self.server.data = self.server.saved_key(), self.backup.with_suffix(".restored")
-        self.cli("restore", "--from", self.backup, "--data", self.server.data, "--log-key", key)
+        target = ("--data", self.server.data, "--log-key", key)
+        self.cli("restore", "--from", self.backup, *target, *flags)
         self.server.start()
         self.connect()
 
@@ -66,6 +67,16 @@ class RestoreCase(EdgeCase):
 
 
 class Restore(RestoreCase):
+    def test_a_restore_repeats_what_a_named_edge_has_saved(self) -> None:
+        home = self.workspace(onStale="serve", staleFor="7d")
+        key = self.key(home)
+        self.back_up(home)
+        self.act(key.id, "revoke")
+        self.wait_for(key, "revoked")
+        self.far.stop()
+        self.restore("--with", self.far.data)
+        self.assertEqual(self.code(key.token), "revoked")
+
     def test_a_plans_lost_scopes_and_a_lost_downgrade_are_kept(self) -> None:
         home = self.workspace()
         path = f"/v1/workspaces/{home}"

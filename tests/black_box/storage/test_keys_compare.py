@@ -1,6 +1,7 @@
 """After a restore, `keys compare` repeats what restricted access, and lists what else was lost."""
 
 import json
+import pathlib
 import subprocess
 from typing import Any
 
@@ -73,8 +74,22 @@ class KeysCompare(MovedClockCase):
         self.command(
             "restore", "--from", backup, "--data", self.restored.data, "--log-key", log_key
         )
+        self.assert_a_restore_repeats_the_same(backup)
         self.asked = self.restored.start()
         self.root, self.anonymous = self.restored.client(self.token), self.restored.client()
+
+    def assert_a_restore_repeats_the_same(self, backup: pathlib.Path) -> None:
+        """Beside the newer ledger, a restore leaves nothing for --revoke to do."""
+        other = Server(self.arguments, environment=self.clock.environment)
+        self.addCleanup(other.close)
+        flags = ("--data", other.data, "--log-key", self.server.data / "log.key")
+        self.command("restore", "--from", backup, *flags)
+        token, self.token = self.token, self.command("init", "--recover", *flags[:2]).stdout.strip()
+        self.asked = other.start()
+        for item in self.compare().values():
+            self.assertEqual(item["missing"], item["manual"], item)
+        other.stop()
+        self.token = token
 
     def compare(self, *flags: str, code: int = 0) -> dict[str, Any]:
         result = self.command("keys", "compare", "--with", self.export, *flags, code=code)
