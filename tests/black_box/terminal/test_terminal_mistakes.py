@@ -67,6 +67,7 @@ class Mistakes(TerminalCase, MovedClockCase):
         ):
             with self.subTest(words):
                 self.assertEqual(self.cli(*words, status=status).stdout, "")
+        self.cli("audit", "report", "access", *self.home, "--scope", "a:raed", status=ERROR)
         for query in ("hasAccount=", "owner=%20", "unusedSince=-6m"):
             self.problem(self.root.get(f"{self.keys}?{query}"), 400)
         hidden = {"X-Keyledger-Query": "environment=Live"}

@@ -259,26 +259,31 @@ Called<bool> workspace_may_know_scope(ApiCalls& api, const std::string& slug,
 }
 
 // A mistyped scope gives an empty report, which reads as "nobody had access". The reports are
-// complete by now, so a server that can't answer only costs the warning.
-void warn_of_unknown_scopes(ApiCalls& api, const ReportSource& source, ReportSink& sink) {
-    if (source.scopes.empty()) return;
+// complete by now, so a server that can't answer only costs the warning. It is an error if
+// the one workspace has a list of scopes, which never had that scope.
+Called<> check_report_scopes(ApiCalls& api, const ReportSource& source, ReportSink& sink) {
+    if (source.scopes.empty()) return {};
     std::vector<std::string> slugs;
     const auto take = [&](const std::vector<JsonValue>& items) {
         for (const JsonValue& item : items) slugs.push_back(text_at(item, "slug"));
         return ListStep::go_on;
     };
     if (source.workspace) slugs.push_back(*source.workspace);
-    if (!source.workspace && !api.each_page("/v1/workspaces", {}, take)) return;
+    if (!source.workspace && !api.each_page("/v1/workspaces", {}, take)) return {};
     for (const std::string& scope : source.scopes) {
+        std::optional<CallFailure> refused;
         const auto may_know = [&](const std::string& slug) {
             const Called<bool> knows = workspace_may_know_scope(api, slug, scope);
-            // The server refuses a scope that the workspace has never defined.
-            return knows ? *knows : knows.error().status != 400;
+            if (knows || knows.error().status != 400) return !knows || *knows;
+            refused = knows.error();
+            return false;
         };
         if (scope.ends_with('*') || std::ranges::any_of(slugs, may_know)) continue;
+        if (refused && source.workspace) return *refused;
         sink.say_left_out("no active key" + (source.workspace ? " of " + *source.workspace : "") +
                           " has ever had the scope " + scope + " by name; check its spelling");
     }
+    return {};
 }
 
 // `connect` gives the caller, and `fail` reports a CallFailure.
@@ -300,7 +305,8 @@ ExitCode write_reports(const CommandLine& line, ApiCalls& api, const auto& conne
     const Called<> salted = files.fetch_salts(api, progress);
     progress.clear();
     if (!salted) return fail(files.left_incomplete(salted.error()));
-    warn_of_unknown_scopes(api, written->source, files);
+    if (const Called<> known = check_report_scopes(api, written->source, files); !known)
+        return fail(files.left_incomplete(known.error()));
     const ExitCode code = written->finding ? fail(*written->finding) : ExitCode::success;
     const std::string export_lacks = replayed ? replayed->lacking_details() : "";
     return files.finish(written->source, export_lacks) ? code : ExitCode::error;
