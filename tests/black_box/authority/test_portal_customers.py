@@ -109,10 +109,10 @@ class Sessions(CustomerPortalCase):
     def test_free_keys_are_on_no_meter_and_only_the_sessions_environments_are_named(self):
         environments = self.expect(self.root.get(self.base))["environments"]
         marked = [one | {"free": one["name"] == "test"} for one in environments]
-        self.expect(self.root.patch(self.base, {"environments": marked}))
         self.put()
         self.owned(name="paying")
         self.owned(environment="test", quota={"limit": 5})
+        self.expect(self.root.patch(self.base, {"environments": marked}))
         page = self.page(self.user())
         self.assertEqual(page["freeEnvironments"], ["test"])
         self.assertEqual([meter["keyNames"] for meter in page["meters"]], [["paying"]])
