@@ -14095,7 +14095,7 @@ components:
           type: integer
           description: The format to move the ledger to.
           minimum: 5
-          maximum: 7
+          maximum: 8
         reason:
           $ref: '#/components/schemas/Reason'
         force:
