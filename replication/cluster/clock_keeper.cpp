@@ -51,7 +51,8 @@ Timestamp ClockKeeper::believed_wall() const {
 void ClockKeeper::raise_floor(BootTime boot) {
     constexpr Duration rounding{2};  // must not put the floor ahead of a wall clock that runs on
     if (is_confirmed_) floor_.raise(believed_at(boot) - rounding, boot);
-    floor_.raise(ledger_time_(), boot);
+    // A change of payer is a millisecond ahead, and the next one waits for this clock to get there.
+    floor_.raise(ledger_time_() - rounding, boot);
 }
 
 // While the floor is ahead, the time of checks advances with each step, which spares them its sum.

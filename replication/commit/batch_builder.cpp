@@ -12,6 +12,7 @@
 #include "ledger/stored/event_codec.hpp"
 #include "replication/commit/check_batches.hpp"
 #include "replication/commit/due_customers.hpp"
+#include "replication/commit/payer_changes.hpp"
 #include "replication/commit/readings.hpp"
 
 #include <algorithm>
@@ -32,14 +33,6 @@ bool creates(const Submission& submission, const LedgerView& state) {
     return holds_alternative<ImportKeys>(command) || holds_alternative<OpenReview>(command) ||
            holds_alternative<CreateWorkspace>(command) || holds_alternative<CreatePlan>(command) ||
            (holds_alternative<CreateKey>(command) && submission.authority);
-}
-
-// Whether checks are billed differently from this command on.
-bool changes_payer(const Command& command) {
-    constexpr std::uint32_t payers = bit_of(Setting::owner) | bit_of(Setting::account);
-    const auto* change = get_if<ChangeKey>(&command);
-    return (change && (change->changed & payers) != 0) || holds_alternative<SetCustomer>(command) ||
-           holds_alternative<CloseAccount>(command);
 }
 
 // A refund or recount that is based on part of the history would stay wrong. But damage must not

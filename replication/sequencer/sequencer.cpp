@@ -10,6 +10,7 @@
 #include "replication/commit/check_batches.hpp"
 #include "replication/commit/due_customers.hpp"
 #include "replication/commit/old_format.hpp"
+#include "replication/commit/payer_changes.hpp"
 #include "replication/commit/readings.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/sequencer/history_readers.hpp"
@@ -209,6 +210,10 @@ void Sequencer::put_imports_last(std::vector<Waiting>& turn) {
 std::vector<Submitted> Sequencer::decide(std::vector<Waiting>& turn) {
     std::vector<Submitted> answers;
     answers.reserve(turn.size());
+    const auto takes_time = [](const Waiting& waiting) {
+        return waiting.submission && changes_payer(waiting.submission->command);
+    };
+    if (std::ranges::any_of(turn, takes_time)) wait_for_ledger_time(clock_, tables_.ledger_time());
     const DiskSpace disk = disks_().needed;
     builder_.clear(commit_log_.tree());
     builder_.set_disk(disk);

@@ -1,5 +1,6 @@
 """Order decides between a check and a change, even while the clock is behind the ledger."""
 
+from harness.cases import seconds_of
 from harness.moved_clock import HOUR
 from limits.limit_cases import LimitCase
 
@@ -23,3 +24,12 @@ class ClockSetBack(LimitCase):
         for owner, cost in (("ada", 10), ("bo", 1000)):
             bills = self.expect(self.root.get(f"{paths[owner]}/statements"))["items"]
             self.assertEqual(sum(bill["cost"] for bill in bills), cost, owner)
+
+
+class QuickChanges(LimitCase):
+    def test_changes_of_customers_do_not_push_the_ledger_ahead_of_the_clock(self) -> None:
+        for number in range(1000):
+            path = f"/v1/workspaces/{self.home}/customers/customer-{number // 2}"
+            self.assertLess(self.root.put(path, {"name": str(number)}).status, 300)
+        newest = seconds_of(self.root.get("/readyz?verbose").json["checks"]["ledgerTime"])
+        self.assertLessEqual(newest, self.clock.now() + 0.002)

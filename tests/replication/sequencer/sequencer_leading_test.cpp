@@ -9,6 +9,7 @@
 #include <catch2/catch.hpp>
 
 #include <functional>
+#include <string>
 #include <vector>
 
 namespace keyledger {
@@ -228,6 +229,21 @@ TEST_CASE("what another node says is refused with its batch, and never said late
     CHECK(std::holds_alternative<Receipt>(given.ask(new_key(2))));
     for (const Event& event : events_of(given.log)) CHECK_FALSE(event.body == EventBody(other));
     CHECK(given.running->sequencer->take_unsaid().empty());
+}
+
+TEST_CASE("quick changes of a customer keep their order, and don't outrun the clock") {
+    MemoryLog log;
+    fill(log, system_clock());
+    RunningSequencer running(log, system_clock());
+    REQUIRE(running.run_until([&] { return running.started; }));
+    for (int i = 0; i < 200; ++i) {
+        SetCustomer command{"acme", "ann", bit_of(Setting::name)};
+        command.settings.name = std::to_string(i);
+        const Timestamp before = running.tables.ledger_time();
+        const Timestamp time = running.receipt_of(asked(command)).time;
+        REQUIRE(time > before);
+        REQUIRE(time <= system_clock().now() + Duration(1));
+    }
 }
 
 }  // namespace keyledger
