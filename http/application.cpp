@@ -201,7 +201,7 @@ bool Application::refuse_data(DataRoute route, Exchange& exchange) const {
     // No revocation reaches a removed node, and that is no outage for `onStale` to bridge.
     const Cluster* cluster = exchange.cluster;
     const bool is_outside = handlers_.node.is_stray.load(std::memory_order_relaxed) ||
-                            (cluster && cluster->is_cut_off() && !cluster->status().is_member);
+                            (cluster && !cluster->is_member() && cluster->is_cut_off());
     if (is_outside && route != DataRoute::errors) {
         answer_unavailable(exchange, ApiError::stale);
         return true;

@@ -109,6 +109,8 @@ public:
     }
     // This node has no read lease, and hears neither a leader nor enough voters to elect one.
     virtual bool is_cut_off() const { return false; }
+    // As in the status, but without a lock, since every check asks.
+    virtual bool is_member() const { return true; }
 
     // Resumes with true once this node shows all that anybody was told before the call, confirmed
     // by a majority; false at the deadline.

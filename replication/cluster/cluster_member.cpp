@@ -716,6 +716,7 @@ void ClusterMember::publish_status() {
     status.voters = now.voters;
     status.voters_reached = now.voters_reached;
     if (!hears_leader) status.stale = stale_reason(now);
+    is_member_ = status.is_member;
     is_out_of_touch_ = !status.is_member || !hears_leader_or_majority(status);
     tell_staleness(status);
     const std::scoped_lock lock(status_mutex_);
@@ -781,11 +782,6 @@ void ClusterMember::tell_staleness(const ClusterStatus& status) {
 ClusterStatus ClusterMember::status() const {
     const std::scoped_lock lock(status_mutex_);
     return status_;
-}
-
-bool ClusterMember::is_member() const {
-    const std::scoped_lock lock(status_mutex_);
-    return status_.is_member;
 }
 
 }}  // namespace keyledger::replication

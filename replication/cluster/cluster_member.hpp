@@ -139,6 +139,7 @@ public:
     boost::asio::awaitable<Passed> ask_leader(std::string request, Duration deadline) override;
     boost::asio::awaitable<Passed> ask_leader_once(std::string request, Duration deadline) override;
     bool is_cut_off() const override { return is_out_of_touch_ && !Cluster::is_current(); }
+    bool is_member() const override { return is_member_; }
     boost::asio::awaitable<bool> catch_up(Duration deadline) override;
     boost::asio::awaitable<Everywhere> known_everywhere(Duration deadline,
                                                         std::string_view workspace) override;
@@ -184,7 +185,6 @@ private:
     void give_up_silent_leaders();
     void stepped();
     void look_around();
-    bool is_member() const;
     void know_format();
     void follow_ledger();
     void show_checkpoints();
@@ -240,7 +240,7 @@ private:
     LeaderQuestions questions_;
     std::atomic<std::size_t> checkpoints_waiting_{0};  // for `readers_`
     std::atomic<bool> leads_{false};
-    std::atomic<bool> is_out_of_touch_{false};
+    std::atomic<bool> is_out_of_touch_{false}, is_member_{true};
     std::atomic<std::uint64_t> leader_{0};
     mutable std::mutex status_mutex_;
     ClusterStatus status_;  // guarded by it
