@@ -151,6 +151,22 @@ class Joining(unittest.TestCase):
         late.join(early, token)
         eventually(early.is_ready, 20, "a node that is ready")
 
+    def test_only_a_ledger_with_a_trusted_certificate_makes_a_node_stray(self):
+        other, node = self.own_ledger(), self.own_ledger()
+        public = Certificates(other.directory, "public")
+        certificate, key = public.signed("api", "-addext", "subjectAltName=IP:127.0.0.1")
+        other.arguments += ["--tls-cert", certificate, "--tls-key", key]
+        child = other.spawn(other.address)
+        self.assertTrue(child.wait_for_line(re.compile("^ready https://"), START_SECONDS))
+        node.arguments += ["--join", f"https://{other.address}", "--join-token-file", "none"]
+        self.assertTrue(node.start().is_ready())
+        node.stop()
+        self.assertFalse(node.start({"SSL_CERT_FILE": str(public.authority)}).is_ready())
+        self.assertIn("then restart this node", node.log_tail())
+        node.stop()
+        other.stop()
+        self.assertTrue(node.start({"SSL_CERT_FILE": str(public.authority)}).is_ready())
+
     def test_a_first_node_whose_join_leads_to_itself_stays_ready(self):
         """Helm's first pod finds nobody behind the service, and then itself."""
         node = self.own_ledger()

@@ -164,15 +164,6 @@ void warn_of_living_cluster(const CommandLine& line, const KnownCluster& cluster
                 "revoke keys independently");
 }
 
-std::string checkpoint_served_at(const std::string& url) {
-    const auto server = parse_api_url(url);
-    if (!server) return {};
-    HttpClient client(*server, {});
-    client.trust_anybody();
-    HttpAnswer answer = get(client, "/checkpoint");
-    return answer.status == 200 ? std::move(answer.body) : std::string();
-}
-
 bool is_served_at(const std::string& url) {
     const auto server = parse_api_url(url);
     if (!server) return false;

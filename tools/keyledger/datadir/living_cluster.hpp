@@ -37,13 +37,11 @@ void warn_of_living_cluster(const CommandLine& line, const KnownCluster& cluster
 // A server of this program answers at that URL.
 bool is_served_at(const std::string& url);
 
-// Unverified, and empty if there is no answer.
-std::string checkpoint_served_at(const std::string& url);
-
 // For a node whose `join` leads to another ledger than its own.
 inline constexpr std::string_view stray_node_advice =
     "to join that cluster, stop this node, move its data directory away, and start it again. If "
-    "this ledger is the right one, start it without `join`";
+    "this ledger is the right one, stop the other ledger's nodes, and then restart this node (in "
+    "Kubernetes, delete its pod), or start it without `join`";
 
 // For the answers of commands whose ledger lacks the newest events.
 inline constexpr std::string_view advice_after_loss =

@@ -49,19 +49,25 @@ HttpCall ClusterDoor::call(std::string method, std::string target, std::string b
     return call;
 }
 
+std::unique_ptr<HttpClient> join_client(const Settings& settings) {
+    const auto url = parse_api_url(settings.cluster.join);
+    if (!url) return nullptr;
+    auto client = std::make_unique<HttpClient>(*url, settings.cluster.peer_ca);
+    client->trust_system_too();  // the API's certificate may be a public one
+    client->name_authority_option("SSL_CERT_FILE");
+    return client;
+}
+
 Result<ClusterDoor, std::string> find_door(const Settings& settings) {
     const ClusterSettings& cluster = settings.cluster;
-    const auto url = parse_api_url(cluster.join);
-    if (!url) return "--join: " + cluster.join + " is not a valid server URL";
+    auto client = join_client(settings);
+    if (!client) return "--join: " + cluster.join + " is not a valid server URL";
     if (cluster.join_token_file.empty())
         return "--join needs --join-token-file: a file with an administrator's token of that "
                "cluster, such as the root key from `keyledger init`";
     const FileText token = read_token_file(cluster.join_token_file);
     if (!token.problem.empty())
         return "--join-token-file: " + cluster.join_token_file + ": " + token.problem;
-    auto client = std::make_unique<HttpClient>(*url, cluster.peer_ca);
-    client->trust_system_too();  // the API's certificate may be a public one
-    client->name_authority_option("SSL_CERT_FILE");
     return ClusterDoor{std::move(client), "Bearer " + token.text};
 }
 

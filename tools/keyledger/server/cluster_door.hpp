@@ -16,6 +16,9 @@
 
 namespace keyledger { inline namespace tools {
 
+// For the URL of --join, whose certificate it verifies. Null if that is no URL.
+std::unique_ptr<HttpClient> join_client(const Settings& settings);
+
 // That of --join, with the key that lets others in.
 struct ClusterDoor {
     std::unique_ptr<HttpClient> client;

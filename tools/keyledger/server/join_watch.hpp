@@ -8,27 +8,27 @@
 
 #include "ledger/base/periodic_thread.hpp"
 #include "ledger/log/event_log.hpp"
+#include "tools/keyledger/settings/settings.hpp"
 
 #include <spdlog/fwd.h>
 
 #include <functional>
 #include <optional>
-#include <string>
 
 namespace keyledger { inline namespace tools {
 
 class JoinWatch {
 public:
     // Asks once before it returns, and then on a thread of its own. `tell` gets each change of
-    // whether `url` leads to another ledger. The arguments outlive it.
-    JoinWatch(std::string url, const EventLog& log, std::function<void(bool)> tell,
+    // whether `join` leads to another ledger. The arguments outlive it.
+    JoinWatch(const Settings& settings, const EventLog& log, std::function<void(bool)> tell,
               spdlog::logger& logger);
 
 private:
     std::optional<bool> leads_to_other_ledger() const;
     PeriodicThread::Next step();
 
-    std::string url_;
+    const Settings& settings_;
     const EventLog& log_;
     std::function<void(bool)> tell_;
     spdlog::logger& logger_;

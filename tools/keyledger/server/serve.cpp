@@ -223,7 +223,7 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
     std::optional<JoinWatch> join_watch;
     if (ignores_join && started.replica)
         join_watch.emplace(
-            settings.cluster.join, *started.ledger.opened.log,
+            settings, *started.ledger.opened.log,
             [&running](bool is_other) { running.application().set_stray(is_other); }, logger);
     door.open(running.application());
     const std::string address = address_of(settings, listening.ports);
