@@ -2,6 +2,7 @@
 
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/random.hpp"
+#include "ledger/proof/checkpoint.hpp"
 #include "ledger/values/ledger_format.hpp"
 #include "replication/async/coroutines.hpp"
 #include "replication/async/ledger_coroutines.hpp"
@@ -61,7 +62,20 @@ asio::awaitable<void> FeedFollower::follow() {
         auto streaming = upstream_.stream(
             feed_request(reader_), [this](std::string_view bytes) { return take(bytes); },
             3 * feed_heartbeat_interval, &cancel_);
-        const HttpAnswer answer = co_await std::move(streaming);
+        HttpAnswer answer = co_await std::move(streaming);
+        // Any other ledger refuses the token too, and that says nothing about the edge's group.
+        if (answer.status == 401 && reader_.is_loaded() && !is_over()) {
+            const std::size_t refuser = cancel_.server;
+            HttpCall request;
+            request.target = "/checkpoint";
+            auto asking = upstream_.call(std::move(request), 3 * feed_heartbeat_interval, &cancel_);
+            const HttpAnswer note = co_await std::move(asking);
+            if (std::exchange(cancel_.server, refuser) != refuser ||
+                !open_checkpoint(note.body, keys_.verifiers(clock_.now()))) {
+                upstream_.leave_server_of(cancel_);
+                answer = failed_answer("the server refuses the token, but may have another ledger");
+            }
+        }
         if (is_over()) break;
         ++failures_;
         report_failure(answer);

@@ -7,7 +7,7 @@ from harness.cluster import quick_election
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import EdgeCase, LightEdge, Link, make_group, short_leases
 from harness.moved_clock import DAY, MovedClock
-from harness.program import eventually
+from harness.program import Server, eventually
 
 
 def outcome(edge, key):
@@ -118,6 +118,21 @@ class Revocations(LeaseCase):
         wait_for(self.far, self.one_key, "valid")
         self.expect(self.root.delete(path), 204)
         wait_for(self.far, self.one_key, "stale")
+
+    def test_a_refusal_by_another_ledger_does_not_shut_an_edge_out(self):
+        self.begin(onStale="serve")
+        other = Server()
+        self.addCleanup(other.close)
+        other.init()
+        self.wire.upstream = other.start()
+        self.wire.reset()
+        eventually(lambda: self.wire.received.count(b"HTTP/1.1 401") > 0, 20, "a refusal")
+        self.wire.sent.clear()
+        eventually(lambda: self.wire.sent.count(b"GET /v1/edge/feed") > 3, 20, "more attempts")
+        self.far.wait_until_stale()
+        self.assertEqual(outcome(self.far, self.one_key), "valid")
+        self.assertIn("another ledger", self.far.log_tail())
+        self.wire.upstream = self.server
 
     def test_taking_a_workspace_from_a_group_waits_out_its_leases(self):
         self.begin()
