@@ -113,7 +113,9 @@ Result<void> require_new_identity(const Circumstances& given, const CreateKey& c
         if (is_unclaimed_invitation(key) || (sso && is_of_provider(key, *sso)))
             namesakes.push_back(key);
     });
+    const KeyState* replaced = replaced_person(given, command.settings.owner);
     for (const KeyState& person : namesakes) {
+        if (replaced && replaced->id == person.id) continue;
         if (!has_ended(person, given.now))
             return Rejection{Refusal::person_exists, "/email", {to_text(person.id)}};
         TRY(require_right_to_readmit(given, person, "/email"));

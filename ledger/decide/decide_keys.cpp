@@ -290,7 +290,15 @@ Result<Decision> decision_on(const Circumstances& given, const CreateKey& comman
     const WorkspaceDocument* workspace = TRY(workspace_of(given, command.workspace));
     const auto draft = [&](const CreateKey& key) { return drafted(given, *workspace, key); };
     if (given.customer()) return create_in_portal(given, *workspace, command, draft);
-    return one_event(TRY(draft(command)));
+    Decision decision = one_event(TRY(draft(command)));
+    if (command.origin != Origin::person) return decision;
+    // An invitation lifts only a block that came before it.
+    if (const KeyState* person = replaced_person(given, command.settings.owner)) {
+        Draft revoked = on_key_stream(*person, KeyRevoked{person->id});
+        revoked.reason = "replaced by a new invitation";
+        decision.events.insert(decision.events.begin(), std::move(revoked));
+    }
+    return decision;
 }
 
 Result<Decision> decision_on(const Circumstances& given, const ImportKeys& command) {

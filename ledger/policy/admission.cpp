@@ -268,6 +268,27 @@ std::optional<KeyState> known_person(const Circumstances& given, const SsoSettin
     return refused;
 }
 
+const KeyState* replaced_person(const Circumstances& given, const std::string& address) {
+    const std::optional<SsoSettings>& sso = given.state.identity().document.sso;
+    if (!sso || !given.authority) return nullptr;
+    std::optional<KeyState> living;
+    std::vector<KeyState> ended = invitations_to(given.state, address);
+    given.state.each_key_of_owner(system_slug, address, [&](const KeyState& key) {
+        if (key.origin != Origin::person || !is_of_provider(key, *sso)) return;
+        if (is_invited(key) && has_ended(key, given.now)) ended.push_back(key);
+        if (!is_invited(key) && status_of(key, given.now) == KeyStatus::active) living = key;
+    });
+    if (!living) return nullptr;
+    ended.append_range(erased_people(given.state, living->settings.metadata));
+    for (const RoleRule& role : sso->roles) {
+        if (!gives_more(&role, *living) || first_lacking(given.authority->scopes, role.scopes))
+            continue;
+        for (const KeyState& one : ended)
+            if (withholds_role(given.state, one, &role)) return given.state.key(living->id);
+    }
+    return nullptr;
+}
+
 bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& sso,
                                const SignInPerson& command, const std::optional<KeyState>& known) {
     if (!command.lacks_userinfo && !command.has_overage) return false;

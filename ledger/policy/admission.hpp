@@ -37,6 +37,10 @@ Result<void> require_right_to_erase(const Circumstances& given, const KeyState& 
 std::optional<KeyState> known_person(const Circumstances& given, const SsoSettings& sso,
                                      const SignInPerson& command);
 
+// The person whom an invitation to the address replaces, or null. They came in by a rule, and an
+// ended invitation keeps them from a role whose scopes the caller has.
+const KeyState* replaced_person(const Circumstances& given, const std::string& address);
+
 // Whether claims that the provider failed to deliver could lead to another result than `known`.
 bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& sso,
                                const SignInPerson& command, const std::optional<KeyState>& known);
