@@ -69,6 +69,35 @@ class BringBack(RestoreCase):
     def customer(self, owner: str, **terms: object) -> None:
         self.assertIn(self.root.put(f"{self.path}/customers/{owner}", terms).status, (200, 201))
 
+    def test_a_quota_in_a_free_environment_stops_no_key(self) -> None:
+        def set_free(free: bool) -> None:
+            listed = self.expect(self.root.get(self.path))["environments"]
+            self.expect(
+                self.root.patch(self.path, {"environments": [e | {"free": free} for e in listed]})
+            )
+
+        lowered = self.key(self.home, quota=QUOTA)
+        set_free(True)
+        self.back_up()
+        set_free(False)
+        self.expect(self.root.patch(f"/v1/keys/{lowered.id}", {"quota": QUOTA | {"limit": 5}}))
+        lost = self.key(self.home, quota=QUOTA)
+        set_free(True)
+        self.restore()
+        self.compare(*BRING_BACK)
+        self.assertEqual([self.code(key.token) for key in (lowered, lost)], ["valid"] * 2)
+
+    def test_keys_from_before_the_first_customer_come_back_with_the_customers(self) -> None:
+        self.expect(self.root.patch(self.path, {"requireCustomer": None}))
+        self.back_up()
+        keys = [self.key(self.home, owner=f"early{n}") for n in range(6)]
+        for n in range(6):
+            self.customer(f"late{n}")
+            keys.append(self.key(self.home, owner=f"late{n}"))
+        self.restore()
+        self.compare(*BRING_BACK)
+        self.assertEqual({self.code(key.token) for key in keys}, {"valid"})
+
     def test_tokens_return_with_their_terms_and_usage_however_often_it_runs(self) -> None:
         old = self.key(self.home, scopes=["a:*"])
         self.back_up()

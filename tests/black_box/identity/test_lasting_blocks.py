@@ -117,6 +117,28 @@ class Invitations(MovedClockCase, BlockCase):
         self.erase()
         self.assert_only_root_readmits()
 
+    def test_a_new_invitation_promotes_somebody_whom_an_ended_one_holds_back(self) -> None:
+        for was_taken in (False, True):
+            with self.subTest(was_taken=was_taken):
+                self.newcomer()
+                first = self.expect(self.invite(role="support", expiresAt="+1h"), 201)["id"]
+                if was_taken:
+                    self.assertEqual(self.sign_in()[1], first)
+                self.clock.advance(7200)
+                session, _ = self.sign_in(groups=["support"])
+                self.assert_blocked()
+                self.refused(self.invite(self.support(), role="support"), 409, "person_exists")
+                second = self.expect(self.invite(role="administrator"), 201)["id"]
+                self.assertFalse(self.works(session))
+                self.assertEqual(self.expect(self.try_sign_in(), 201)["scopes"], ["*"])
+                self.act(second, "revoke")
+                self.assert_blocked(groups=["support"])
+
+    def test_an_invitation_replaces_nobody_whom_nothing_holds_back(self) -> None:
+        session, _ = self.sign_in(groups=["support"])
+        self.refused(self.invite(role="administrator"), 409, "person_exists")
+        self.assertTrue(self.works(session))
+
     def test_an_invitation_that_cant_be_taken_gives_way_to_no_stronger_role(self) -> None:
         self.expect(self.invite(), 201)
         self.assert_blocked(email_verified=False)
@@ -309,3 +331,39 @@ class AfterARestore(BlockCase):
         self.anonymous = restored.start().client()
         self.assert_blocked()
         self.expect(self.try_sign_in(sub="welcome", email=None, name="Lee"), 201)
+
+
+class InvitedAfterTheBackup(BlockCase):
+    def test_a_restore_lets_no_invitation_give_way_to_a_stronger_role(self) -> None:
+        restored = Server(self.arguments)
+        self.addCleanup(restored.close)
+        backup, export = restored.directory / "backup", restored.directory / "events"
+        self.act(self.sign_in(sub="again", email="again@example.com")[1], "suspend")
+        (again,) = self.expect(self.root.get("/v1/people"))["items"]
+        self.cli("backup", "--to", backup)
+        self.act(again["id"], "revoke")
+        logins = ("open", "revoked", "taken", "suspended", "again", "bound")
+        ids = {}
+        for login in logins:
+            bound = {"workspace": self.workspace()} if login == "bound" else {}
+            ids[login] = self.expect(self.invite(email=f"{login}@example.com", **bound), 201)["id"]
+        self.act(ids["revoked"], "revoke")
+        self.act(ids["suspended"], "suspend")
+        self.expect(self.provider.sign_in(self.anonymous, "taken"), 201)
+        export.write_text(self.cli("events", "list", "-o", "ndjson").stdout)
+        log_key = self.server.data / "log.key"
+        said = self.cli("restore", "--from", backup, "--data", restored.data, "--log-key", log_key)
+        self.assertIn("invite them again", said.stdout)
+        self.cli("audit", "verify", "--data", restored.data)
+        self.anonymous = restored.start().client()
+        self.root = restored.client(self.server.root_token)
+        url = f"http://127.0.0.1:{restored.port}"
+        found = self.many("keys", "compare", "--with", export, "--url", url)
+        self.assertEqual([item for item in found if item["missing"]], [])
+        for login in logins:
+            with self.subTest(login):
+                self.login, self.email = login, f"{login}@example.com"
+                self.assertIn(f"key {ids[login]}: invited", said.stdout)
+                self.assert_blocked()
+                self.expect(self.invite(), 201)
+                self.assertNotIn("*", self.expect(self.try_sign_in(), 201)["scopes"])

@@ -110,7 +110,7 @@ class AfterARestore(PeopleCase):
         session, kept = self.sign_in(sub="kept", email=None)
         self.cli("backup", "--to", backup)
         self.act(self.sign_in(sub="taken", email="taken@example.com")[1], "revoke")
-        barred = self.act(self.invite(email="barred@example.com").json["id"], "suspend")["id"]
+        self.act(self.invite(email="barred@example.com").json["id"], "suspend")
         self.act(suspended, "suspend")
         self.sign_in(sub="b", email=None, groups=["support"])
         self.expect(self.root.patch(f"/v1/keys/{workload}", {"trust": {"claims": {"ref": "a"}}}))
@@ -132,7 +132,7 @@ class AfterARestore(PeopleCase):
         )
         found = self.many(*compare, "--revoke", "--yes", status=CONFLICT)
         manual = {item["id"]: item["manual"] for item in found if item["manual"]}
-        people = {newcomer: ["revoked"], taken: ["blocked"], barred: ["suspended"]}
+        people = {newcomer: ["revoked"], taken: ["blocked"]}
         self.assertEqual(manual, people | {"document": ["sso"]})
         self.expect(restored.client(session.token).get("/v1/session"))
         self.assertEqual(self.try_sign_in(sub="kept", email=None).json["identity"]["id"], kept)
@@ -140,7 +140,8 @@ class AfterARestore(PeopleCase):
             self.assertEqual(self.document(identity)["status"], "suspended")
         self.configure(require={"email_verified": True})
         self.expect(restored.client(session.token).get("/v1/session"), 401)
-        for login in (self.login, "taken", "barred"):
+        self.refused(self.provider.sign_in(self.anonymous, "barred"), 403, "person_blocked")
+        for login in (self.login, "taken"):
             self.act(self.expect(self.invite(email=f"{login}@example.com"), 201)["id"], "suspend")
             self.refused(self.provider.sign_in(self.anonymous, login), 403, "person_blocked")
         self.assertEqual([item for item in self.many(*compare) if item["manual"]], [])

@@ -231,6 +231,8 @@ private:
         if (undoes()) return {};
         has_restricted_admin_ |=
             std::ranges::contains(found->repairs, RepairTurn::admin_key, &PlannedRepair::turn);
+        has_ended_invitation_ |=
+            std::ranges::contains(found->repairs, RepairTurn::invitation, &PlannedRepair::turn);
         done_.is_complete &= repair_silently(api_, std::move(found->repairs));
         if (fault_) return Failure{*fault_};
         return {};
@@ -243,6 +245,10 @@ private:
                                    restricted_);
         done_.told += listed_under("can't repeat these changes, so do that yourself", manual_);
         if (!done_.is_complete) done_.told += "the ledger refused some: see the errors above\n";
+        if (has_ended_invitation_)
+            done_.told +=
+                "invitations made after the backup are back as expired ones, which keep their "
+                "people from stronger roles; invite them again (see `keyledger people list`)\n";
         if (has_restricted_admin_)
             done_.told += "if no root key works now, create one with `keyledger init --recover`\n";
     }
@@ -281,7 +287,7 @@ private:
     std::vector<OpenedCopy> opened_;
     std::vector<LostChanges> losses_;
     std::vector<std::string> restricted_, manual_;
-    bool has_restricted_admin_ = false;
+    bool has_restricted_admin_ = false, has_ended_invitation_ = false;
     std::optional<std::string> fault_;  // of the ledger's disk
     Repetition done_;
 };

@@ -78,6 +78,10 @@ public:
             if (api_.line().value("workspace").value_or(lost.workspace) != lost.workspace) continue;
             if (!goes_on(id, update(id, lost, absent))) return done_;
         }
+        // A workspace may refuse an owner who isn't a customer once it has a customer.
+        std::ranges::stable_sort(absent, {}, [this](const KeyId& id) {
+            return copy_.tables.find_key(id)->state().settings.account.has_value();
+        });
         for (const KeyId& id : absent)
             if (!goes_on(to_text(id), create(state_there(id)))) break;
         api_.fail(counted(tokens_, "token", "tokens") + " brought back", ExitCode::success);
@@ -392,6 +396,8 @@ private:
             if (text_at(ours, "emptyScopes") == "all")
                 return leave("a key without scopes would have all of them here");
         }
+        const bool is_free = key.quota() && TRY(is_free_here(workspace, key.environment));
+        if (is_free) key.settings.quota.reset();
         if (key.settings.not_before <= now_) key.settings.not_before.reset();
         const std::vector<Secret> secrets = living_secrets(key);
         JsonValue item = record_to_bring(key);
@@ -405,7 +411,7 @@ private:
             add_member(item, "hint", json_text_or_null(key.past->hint));
         }
         if (key.settings.account) TRY(name_account(state_there(*key.settings.account), item));
-        if (const auto units = opening_units(key, entry.use()))
+        if (const auto units = opening_units(key, entry.use()); units && !is_free)
             add_member(item, "remaining", json_number(*units));
         JsonValue items = json_array({}), body = json_object();
         items.items.push_back(std::move(item));
@@ -420,6 +426,12 @@ private:
             TRY(add_tokens(key, std::move(here), std::span(secrets).subspan(1)));
         }
         return {};
+    }
+
+    // The server refuses a quota for a key in a free environment, where it would never apply.
+    Result<bool, ExitCode> is_free_here(const std::string& workspace, const std::string& name) {
+        const JsonValue ours = TRY(fetch(workspace));
+        return true_at(item_named(value_at(ours, "environments"), name), "free");
     }
 
     // What the key's own quota must start with, so that after --bill it has as much as there.

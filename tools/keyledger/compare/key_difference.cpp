@@ -137,6 +137,13 @@ private:
         return theirs;
     }
 
+    // No quota applies to a key in a free environment, and the server refuses to set one.
+    bool is_free(LedgerCopy copy) const {
+        const JsonValue& environments = value_at(around_.workspace.*copy, "environments");
+        return text_at(here_, "origin") != "account" &&
+               true_at(item_named(environments, text_at(here_, "environment")), "free");
+    }
+
     void compare_limit(const std::string& name) {
         const JsonValue* const stated = lost_.after.find(name);
         JsonValue own = bare_limit(value_at(here_, name));
@@ -148,7 +155,10 @@ private:
         if (value_at(around_.account.here, "resource").kind != JsonKind::null)
             ours = narrower_limit(ours, limit_here(name, around_.account.here));
         JsonValue both = narrower_limit(ours, theirs);
-        if (!is_same_setting(both, ours)) {
+        if (name == "quota" && is_free(&InBothCopies::here)) {
+            if (!is_same_setting(both, ours) && !is_free(&InBothCopies::there))
+                found_.leave(name, theirs);
+        } else if (!is_same_setting(both, ours)) {
             found_.miss(name, theirs);
             own = both;
             put_member(found_.repair.patch, name, limit_patch(limit_here(name, here_), both));

@@ -272,6 +272,8 @@ private:
         JsonValue key = is_new ? JsonValue{} : fetch("/v1/keys/", id);
         const bool is_here = key.kind != JsonKind::null;
         Difference difference;
+        if (!is_here && lost_.is_exact && is_invited(with_lost_changes({}, lost)))
+            return compare_invitation(id, lost);
         if (is_here) {
             difference = difference_of(key, lost);
             // Revoking an invitation doesn't block the person who took it in the other copy.
@@ -281,12 +283,10 @@ private:
         } else if (lost_.is_exact) {
             key = with_lost_changes({}, lost);
             const Resource resource{text_at(value_at(key, "resource"), "kind"), {}};
-            // Even a revoked invitation keeps its person from a stronger role.
-            const bool is_invited =
-                text_at(key, "origin") == "person" && value_at(key, "metadata").find("invited");
-            if (lost.revoked ? is_invited || lacks_block_record(id, key)
-                             : !is_sign_in(lost.workspace, resource))
+            const bool is_erased_block = lost.revoked && lacks_block_record(id, key);
+            if (is_erased_block || (!lost.revoked && !is_sign_in(lost.workspace, resource)))
                 difference.lose("created", key);
+            if (is_erased_block) difference.leave("blocked", json_truth(true));
             const bool is_blocked = lost.revoked ? has_subject(key) : lost.suspended == true;
             if (is_blocked && could_sign_in(key))
                 difference.leave(lost.revoked ? "revoked" : "suspended", json_truth(true));
@@ -308,6 +308,46 @@ private:
         report({text_at(key, "origin") == "account" ? "account" : "key", id, workspace,
                 id == caller_ ? RepairTurn::caller : turn},
                key, lost, std::move(difference));
+    }
+
+    // Open, taken or ended, an invitation keeps its person from stronger roles. One that has
+    // expired from the start does only that, and gives no access.
+    void compare_invitation(const std::string& id, const LostKey& lost) {
+        const JsonValue key = with_lost_changes({}, lost);
+        const std::string address = text_at(key, "owner");
+        const bool blocks = lost.suspended == true || (lost.revoked && has_subject(key));
+        std::string bound = text_at(value_at(key, "resource"), "id");
+        // If its workspace is lost too, any other one holds the same roles back.
+        if (!bound.empty() && fetch("/v1/workspaces/", bound).kind == JsonKind::null)
+            bound = system_slug;
+        bool is_repeated = false, is_address_free = true;
+        for (const JsonValue& person : people_with(address)) {
+            is_repeated |= is_invited(person) && number_at(person, "seq") >= lost_.shared_until &&
+                           (blocks ? keeps_out(person)
+                                   : value_at(person, "scopes") == value_at(key, "scopes") &&
+                                         text_at(value_at(person, "resource"), "id") == bound);
+            const auto there = lost_.keys.find(text_at(person, "id"));
+            is_address_free &= text_at(person, "status") == "revoked" ||
+                               time_at(person, "expiresAt").value_or(Timestamp::max()) <= now_ ||
+                               (there != lost_.keys.end() && there->second.revoked);
+        }
+        Difference difference;
+        difference.lose("created", key);
+        if (!is_repeated && is_address_free && address.contains('@') &&
+            !items_at(key, "scopes").empty()) {
+            difference.miss("invited", json_truth(true));
+            if (blocks) difference.miss("suspended", json_truth(true));
+            JsonValue& body = difference.repair.patch;
+            add_member(body, "email", json_text(address));
+            copy_members(body, key, {"scopes"});
+            if (!bound.empty()) add_member(body, "workspace", json_text(bound));
+            add_member(body, "expiresAt", json_time(now_ - std::chrono::minutes(1)));
+            difference.repair.suspends = blocks;
+        } else if (!is_repeated && (!blocks || could_sign_in(key))) {
+            difference.leave(blocks ? "blocked" : "invited", json_truth(true));
+        }
+        report({"key", id, lost.workspace, RepairTurn::invitation}, key, lost,
+               std::move(difference));
     }
 
     // The usage of a key that this ledger lacks goes to its account.
@@ -436,6 +476,27 @@ private:
         return value_at(person, "metadata").find("subject") != nullptr;
     }
 
+    static bool is_invited(const JsonValue& key) {
+        return text_at(key, "origin") == "person" && value_at(key, "metadata").find("invited");
+    }
+
+    static bool keeps_out(const JsonValue& person) {
+        return !text_at(person, "suspendedAt").empty() ||
+               (text_at(person, "status") == "revoked" && has_subject(person));
+    }
+
+    const std::vector<JsonValue>& people_with(const std::string& address) {
+        if (people_) return (*people_)[address];
+        people_.emplace();
+        const auto take = [this](const JsonValue& person) -> std::optional<ExitCode> {
+            (*people_)[text_at(person, "owner")].push_back(person);
+            return {};
+        };
+        const ExitCode read = api_.each_item("/v1/people", {}, take);
+        if (read != ExitCode::success) failed_ = read;
+        return (*people_)[address];
+    }
+
     // A restore that repeats an erasure creates the same record, if the backup has the block.
     bool lacks_block_record(const std::string& id, const JsonValue& key) {
         const JsonValue& metadata = value_at(key, "metadata");
@@ -446,17 +507,8 @@ private:
 
     // Unlike a key, a person whom this ledger doesn't know gets in: a sign-in creates them again.
     bool could_sign_in(const JsonValue& key) {
-        if (text_at(key, "origin") != "person") return false;
-        bool is_blocked = false;
-        const auto take = [&](const JsonValue& person) -> std::optional<ExitCode> {
-            const std::string status = text_at(person, "status");
-            is_blocked |= text_at(person, "owner") == text_at(key, "owner") &&
-                          (status == "suspended" || (status == "revoked" && has_subject(person)));
-            return {};
-        };
-        const ExitCode read = api_.each_item("/v1/people", {}, take);
-        if (read != ExitCode::success) failed_ = read;
-        return !is_blocked;
+        return text_at(key, "origin") == "person" &&
+               std::ranges::none_of(people_with(text_at(key, "owner")), keeps_out);
     }
 
     // The first matching role wins, so no rule can merge two documents into a narrower one.
@@ -688,8 +740,9 @@ private:
     std::string caller_;                   // the ID of its key
     std::optional<std::string> bound_to_;  // its workspace
     Timestamp now_{};
-    std::map<std::string, InBothCopies> fetched_;  // by path
-    std::vector<JsonValue> found_;                 // not shown yet
+    std::map<std::string, InBothCopies> fetched_;                          // by path
+    std::vector<JsonValue> found_;                                         // not shown yet
+    std::optional<std::map<std::string, std::vector<JsonValue>>> people_;  // by address
     std::vector<PlannedRepair> repairs_;
     bool is_shown_ = true;
     std::vector<std::string> repairable_, manual_, unbillable_, awaited_edges_;

@@ -70,6 +70,9 @@ private:
             send(repair.ends ? "DELETE" : "PATCH", "/v1/webhooks/" + id, repair.patch);
         } else if (planned.turn == RepairTurn::edge_group) {
             send(repair.ends ? "DELETE" : "PATCH", "/v1/edge-groups/" + id, repair.patch);
+        } else if (planned.turn == RepairTurn::invitation) {
+            if (send("POST", "/v1/people", repair.patch) == 201 && repair.suspends)
+                send("POST", location_ + ":suspend");
         } else if (repair.closes) {
             send("POST", "/v1/keys/" + id + ":close");
         } else if (repair.ends) {
@@ -158,15 +161,16 @@ private:
         if (const auto understood = api_.understand(answer, {}); !understood) {
             worst_ = understood.error();
             ++failures_;
-            return answer.status == 200 ? 0 : answer.status;
+            return answer.status < 300 ? 0 : answer.status;
         }
         etag_ = answer.header("ETag");
+        location_ = answer.header("Location");
         return answer.status;
     }
 
     Api& api_;
     const std::string& request_id_;
-    std::string etag_;
+    std::string etag_, location_;
     std::size_t revoked_ = 0, restricted_ = 0, failures_ = 0;
     std::size_t made_up_for_ = 0;  // failures, by a suspension
     ExitCode worst_ = ExitCode::success;

@@ -22,6 +22,7 @@ enum class RepairTurn : std::uint8_t {
     webhook,
     edge_group,
     admin_key,
+    invitation,  // needs the earlier person with its address to have ended
     caller
 };
 
