@@ -4,6 +4,7 @@
 #include "ledger/base/random.hpp"
 #include "replication/edges/feed_reader.hpp"
 #include "replication/edges/lease_messages.hpp"
+#include "tests/support/randomness.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -23,7 +24,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (const std::string& text : {bytes, "keyledger edge lease 1\n" + to_base64(bytes) + '\n'})
         if (const auto reply = parse_lease_reply_text(text))
             if (lease_reply_text(*reply) != text) std::abort();
-    static UpstreamKeys keys(SignerKey::generate("fuzz", system_random()).verifier());
+    static SeededRandom random(1);
+    static UpstreamKeys keys(SignerKey::generate("fuzz", random).verifier());
     static Tables tables;
     FeedReader reader(tables, keys);
     reader.take(bytes, Timestamp{});

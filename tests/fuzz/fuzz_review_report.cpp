@@ -5,6 +5,7 @@
 #include "ledger/proof/checkpoint.hpp"
 #include "ledger/proof/entry_base64.hpp"
 #include "tests/fuzz/require.hpp"
+#include "tests/support/randomness.hpp"
 #include "tools/keyledger/input/json_sequence.hpp"
 
 #include <algorithm>
@@ -75,7 +76,8 @@ void check_accepted(const ReviewReport& report) {
 }
 
 void check(const std::string& text) {
-    static const SignerKey key = SignerKey::generate("keys.example", system_random());
+    static SeededRandom random(1);
+    static const SignerKey key = SignerKey::generate("keys.example", random);
     const auto no_more = [](std::string&) { return false; };
     JsonSequence texts(text, no_more, text.size());
     if (!begins_report(texts.peek().value_or(""))) return;

@@ -1,8 +1,8 @@
 // Bytes that are taken for a usage report give the same rows when they are written and read again.
 
-#include "ledger/base/openssl_random.hpp"
 #include "replication/edges/report_pieces.hpp"
 #include "replication/edges/usage_report.hpp"
+#include "tests/support/randomness.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -10,7 +10,8 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace keyledger;
-    static const SignerKey key = SignerKey::generate("edge", system_random());
+    static SeededRandom random(1);
+    static const SignerKey key = SignerKey::generate("edge", random);
     std::string_view bytes(reinterpret_cast<const char*>(data), size);
     if (const auto piece = decode_report_piece(bytes)) {
         ReportPieces pieces;
@@ -22,7 +23,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto rows = report ? unpack_rows(*report) : std::nullopt;
     if (!rows) return 0;
 
-    const std::string written = encode_reports(*rows, report->header, key, system_random());
+    const std::string written = encode_reports(*rows, report->header, key, random);
     std::string_view rest = written;
     std::vector<UseRow> again;
     while (const auto part = take_report(rest)) {

@@ -20,10 +20,11 @@ KILL_AFTER_SECONDS = 10
 # calls. Their numbers are the same on amd64 and arm64.
 PIDFD_SEND_SIGNAL, PIDFD_OPEN = 424, 434
 TOTALS = re.compile(r"(\d+) passed, (\d+) failed")
-# A failed test of unittest with its error, a skipped one, or a failed test of ctest.
+# A failed test of unittest with its error, a skipped one, a failed test of ctest, or why a program
+# was aborted.
 NOTABLE = re.compile(
     r"^(?P<test>(?:FAIL|ERROR): .*)(?:\n(?!FAIL: |ERROR: ).*)*?\n(?P<error>[\w.]+(?::.*)?)$"
-    r"|^(?P<line>(?:FAIL|ERROR|SKIPPED): .*|\t *\d+ - .*)",
+    r"|^(?P<line>(?:FAIL|ERROR|SKIPPED|SUMMARY): .*|\t *\d+ - .*|.*: Assertion .* failed\.)",
     re.MULTILINE,
 )
 

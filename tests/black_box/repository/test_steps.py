@@ -268,6 +268,13 @@ class Steps(TreeCase):
         self.assertIn("tools/test --full --seed 7 --step one", said)
         self.check("--resume", runs="", totals="5 passed, 1 failed", status=1)
 
+    def test_the_summary_says_why_a_program_was_aborted(self):
+        causes = ["a.cpp:9: f(): Assertion 'x' failed.", "SUMMARY: libFuzzer: deadly signal"]
+        self.make_clone(third="".join(f'echo "{cause}"; ' for cause in causes) + "seq 200; false")
+        said = self.check("--full", runs="build one two", totals="4 passed, 1 failed", status=1)
+        for cause in causes:
+            self.assertIn(f"\n    {cause}\n", said)
+
     def test_a_step_that_hangs_is_ended_with_all_its_processes(self):
         self.make_clone(
             third="sh -c 'trap \"\" TERM; echo $$ >build/id; exec tail -f source'; true"
