@@ -124,7 +124,7 @@ class Invitations(MovedClockCase, BlockCase):
                 first = self.expect(self.invite(role="support", expiresAt="+1h"), 201)["id"]
                 if was_taken:
                     self.assertEqual(self.sign_in()[1], first)
-                self.clock.advance(7200)
+                self.clock.move(7200)
                 session, _ = self.sign_in(groups=["support"])
                 self.assert_blocked()
                 self.refused(self.invite(self.support(), role="support"), 409, "person_exists")
