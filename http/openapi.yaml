@@ -4957,7 +4957,8 @@ paths:
         However an invitation ends, its person is refused a rule's role that gives more, until they take a new
         invitation. Both invitations count only if their inviter had that role's scopes. The same holds while the
         provider hasn't verified the address. It also refuses the promotion of somebody who came in by a weaker rule:
-        revoke that person, and invite them. Whoever has the stronger role already keeps it.
+        if you have the stronger role's scopes, inviting that person revokes their record and ends their sessions.
+        Whoever has the stronger role already keeps it.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
