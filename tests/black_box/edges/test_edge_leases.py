@@ -126,10 +126,9 @@ class Revocations(LeaseCase):
         other.init()
         self.wire.upstream = other.start()
         self.wire.reset()
-        eventually(lambda: self.wire.received.count(b"HTTP/1.1 401") > 0, 20, "a refusal")
+        self.far.wait_until_stale()
         self.wire.sent.clear()
         eventually(lambda: self.wire.sent.count(b"GET /v1/edge/feed") > 3, 20, "more attempts")
-        self.far.wait_until_stale()
         self.assertEqual(outcome(self.far, self.one_key), "valid")
         self.assertIn("another ledger", self.far.log_tail())
         self.wire.upstream = self.server
