@@ -33,8 +33,9 @@ std::uint64_t InputFile::bytes() const {
     return known ? static_cast<std::uint64_t>(status.st_size) : 0;
 }
 
+// The first failure is the cause: reading a file that didn't open fails too.
 void InputFile::fail() {
-    problem_ = std::strerror(errno);
+    if (problem_.empty()) problem_ = std::strerror(errno);
 }
 
 void InputFile::refuse(const EncodingFault& fault) {

@@ -129,6 +129,11 @@ class NewerCopies(BackupCase):
             self.restore(self.backup, data, "--with", copy, status=status)
             self.assertEqual(os.listdir(data), [])
 
+    def test_a_mistyped_copy_is_called_missing(self) -> None:
+        flags = ("--with", self.place("mistyped"))
+        said = self.restore(self.backup, self.place("data"), *flags, status=ERROR).stderr
+        self.assertIn("mistyped can't be read: No such file or directory", said)
+
     def test_a_restore_that_is_killed_before_its_restrictions_leaves_no_ledger(self) -> None:
         data, pipe = self.place("data"), self.place("pipe")
         os.mkfifo(pipe)
