@@ -65,7 +65,9 @@ class RunsProgram:
             environment["KEYLEDGER_TOKEN"] = self.root_token
         result = run_program(*arguments, binary=self.binary, environment=environment)
         if result.returncode != 0:
-            raise HarnessError(f"{result.args}: exit {result.returncode}\n{result.stderr}")
+            raise HarnessError(
+                f"{result.args}: exit {result.returncode}\n{result.stdout[-2000:]}{result.stderr}"
+            )
         return result.stdout
 
     def init(self, environment=None):

@@ -1,6 +1,8 @@
 #include "tools/keyledger/offline/older_cells.hpp"
 
 #include "http/text/json_build.hpp"
+#include "ledger/base/bytes.hpp"
+#include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
 #include <array>
@@ -20,11 +22,30 @@ std::optional<Timestamp> time_in_cell(const ReportCells& row, const std::string&
     return parse_rfc3339(text);
 }
 
-// Among the events before `end`. The summaries of those versions state this time too.
+// The newest summary before `end` that names the key.
+std::optional<PastEvent> newest_summary_of(const History& history, const KeyId& key,
+                                           std::uint64_t end) {
+    std::optional<PastEvent> found;
+    history.log().rows_backward(Family::history, summary_row_key(key, 0), summary_row_key(key, end),
+                                [&](std::string_view row_key, std::string_view) {
+                                    row_key.remove_prefix(row_key.size() - u64_bytes);
+                                    found = history.event(load_u64(row_key));
+                                    return false;
+                                });
+    return found;
+}
+
+// Among the events before `end`. The summaries of those versions state this time too, and are all
+// that is left of removed checks.
 std::optional<Timestamp> last_allowed_check(const History& history, const KeyId& key,
                                             std::uint64_t end) {
     constexpr std::size_t events_per_page = 64;
     std::optional<Timestamp> last;
+    const std::optional<PastEvent> stated = newest_summary_of(history, key, end);
+    if (const auto* summary = stated ? get_if<UsageSummarized>(&stated->event.body) : nullptr) {
+        const auto row = std::ranges::find(summary->rows, key, &StatedUse::key);
+        if (row != summary->rows.end()) last = row->use.last_used_at;
+    }
     for (;;) {
         const auto seqs =
             history.newest_key_events(key, end, events_per_page, KeyEvents::with_uses);
@@ -35,9 +56,6 @@ std::optional<Timestamp> last_allowed_check(const History& history, const KeyId&
             if (const auto* used = get_if<KeysUsed>(&past->event.body)) {
                 for (const UseRow& row : used->rows)
                     if (row.key == key && row.is_valid_check() && last < row.last) last = row.last;
-            } else if (const auto* summary = get_if<UsageSummarized>(&past->event.body)) {
-                const auto row = std::ranges::find(summary->rows, key, &StatedUse::key);
-                if (row != summary->rows.end()) return std::max(last, row->use.last_used_at);
             }
         }
         if (seqs.size() < events_per_page) return last;
