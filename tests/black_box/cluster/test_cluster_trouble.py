@@ -8,7 +8,7 @@ from harness.program import eventually, run_program, within
 
 from cluster.faulty_cluster import FaultyCluster
 
-ERROR = 1
+ERROR, NOT_FOUND, UNAVAILABLE = 1, 3, 7
 
 
 class Trouble(ClusterCase):
@@ -140,3 +140,42 @@ class Trouble(ClusterCase):
         self.assertEqual(
             live, {node.id: "yes" if node.id in running else "no" for node in self.cluster.nodes}
         )
+
+
+class Lag(ClusterCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = FaultyCluster(voters=3, edges=0)
+        cls.addClassCleanup(cls.cluster.close)
+
+    def setUp(self):
+        self.leader, self.follower = self.cluster.wait_for_leader(), self.cluster.followers()[0]
+        self.home = self.workspace(self.leader)
+        self.cluster.wait_until_applied()
+
+    def new_event(self):
+        self.key(self.leader, self.home)
+        return self.leader.client().get("/livez").seq
+
+    def keys_as_of(self, seq):
+        return self.follower.root().get(f"/v1/workspaces/{self.home}/keys?asOf={seq}")
+
+    def report_as_of(self, seq, status):
+        result = run_program(
+            *("audit", "report", "inventory", "--as-of", seq),
+            *("--url", f"http://{self.follower.address}"),
+            environment={"KEYLEDGER_TOKEN": self.cluster.token},
+        )
+        self.assertEqual(result.returncode, status, result.stderr)
+
+    def test_a_node_that_cannot_get_the_asked_event_says_that_it_lags(self):
+        with self.cluster.cut_off(self.follower, "in"):
+            seq = self.new_event()
+            self.assertEqual(self.expect(self.keys_as_of(seq), 503)["code"], "stale")
+            self.report_as_of(seq, UNAVAILABLE)
+
+    def test_a_node_waits_for_an_asked_event_that_is_on_its_way(self):
+        with self.cluster.slowed(self.follower, 0.15):
+            self.assertEqual(len(self.expect(self.keys_as_of(self.new_event()))["items"]), 1)
+            self.report_as_of(self.new_event(), 0)
+        self.report_as_of(self.new_event() + 10**6, NOT_FOUND)

@@ -1,6 +1,7 @@
 #include "tools/keyledger/report/report_flags.hpp"
 
 #include "http/text/wording.hpp"
+#include "ledger/base/moment.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "tools/keyledger/api/own_key.hpp"
@@ -34,7 +35,15 @@ ReportOptions read_report_flags(const CommandLine& line) {
 }
 
 Result<ReportCaller, ExitCode> ask_report_caller(Api& api) {
-    const HttpAnswer answer = api.ask(api.call("GET", "/v1/me"));
+    HttpCall call = api.call("GET", "/v1/me");
+    HttpAnswer answer = api.ask(call);
+    // The node may merely lag behind that event. Earlier ones need no leader.
+    const auto asked = decimal_number(api.line().value("as-of").value_or(""));
+    if (answer.status == 200 && asked > decimal_number(answer.header("X-Ledger-Seq")) &&
+        !past_unix_time(*asked, Timestamp::max())) {
+        call.headers.push_back({"X-Ledger-At-Least", "latest"});
+        answer = api.ask(call);
+    }
     const OwnKey me = TRY(read_own_key(api, answer));
     const auto newest = decimal_number(answer.header("X-Ledger-Seq"));
     const auto date = answer.date();
