@@ -2,8 +2,10 @@
 
 import csv
 import hashlib
+import json
 import secrets
 import time
+from collections.abc import Iterable
 from typing import Any
 
 from harness.cases import rfc3339
@@ -13,6 +15,7 @@ from harness.moved_clock import DAY
 from audit.auditor import INTEGRITY, run_script
 from audit.test_export_reports import ExportCase, cover_up, edit
 
+CONFLICT = 5
 MOVED = "X-Ledger-Format-Moved"
 
 
@@ -33,6 +36,17 @@ class PastCase(ExportCase):
 
     def send(self, *items: object) -> Answer:
         return self.root.post(f"{self.keys}:import", {"items": items})
+
+    def import_file(self, ages: Iterable[tuple[int, int]], status: int = 0) -> str:
+        """Each key is given by the days since its creation and its last use."""
+        path = self.new_path().with_suffix(".csv")
+        rows = (
+            f"key {number},{secrets.token_hex(32)},{days_ago(created)},{days_ago(used)}\n"
+            for number, (created, used) in enumerate(ages)
+        )
+        path.write_text("name,digest,created_at,last_used_at\n" + "".join(rows))
+        where = "--workspace", self.home, "--environment", "live", "--scopes", "a:b"
+        return str(self.cli("keys", "import", path, *where, status=status).stderr)
 
     def past_of(self, **past: object) -> dict[str, Any]:
         (made,) = self.expect(self.send(item("one", **past)), 201)["items"]
@@ -176,6 +190,20 @@ class Migrated(PastCase):
             self.assertIn(finding, self.check(folder, source, status=INTEGRITY))
 
 
+class FromFile(PastCase):
+    def test_reports_list_and_prove_the_idle_and_old_among_two_thousand_keys(self) -> None:
+        self.import_file(
+            (400 if number < 708 else 200, 100 if number < 1404 else 1) for number in range(2000)
+        )
+        folder, source = self.save("all"), self.source()
+        for report, count in ("dormant", 1404), ("over-age", 708):
+            saved = json.loads((folder / f"{report}.json").read_text())
+            self.assertNotIn("keysWithUnknownPast", saved["report"])
+            names = [row["name"] for row in saved["items"]]
+            self.assertEqual(names, [f"key {number}" for number in range(count)])
+        self.check(folder, source, "--strict")
+
+
 class HeldBack(PastCase):
     format = 7
     config = PastCase.config + "format_max = 7\n"
@@ -185,6 +213,10 @@ class HeldBack(PastCase):
         self.assertEqual(refusal["rule"], "upgrade_unfinished")
         self.assertEqual(self.names(""), [])
         self.expect(self.send(item("plain")), 201)
+
+    def test_a_file_with_a_past_is_refused_whole(self) -> None:
+        self.assertIn("format_max", self.import_file([(400, 100)] * 2000, status=CONFLICT))
+        self.assertEqual(self.names(""), [])
 
 
 class OlderFormat(PastCase):

@@ -10,7 +10,7 @@ import tarfile
 
 from harness.program import BINARY, environment_of, eventually, run_program
 
-from storage.backups import CONFLICT, ERROR, INTEGRITY, USAGE, BackupCase
+from storage.backups import CONFLICT, ERROR, INTEGRITY, UNAVAILABLE, USAGE, BackupCase
 
 
 def crc32c(data):
@@ -176,3 +176,21 @@ class Increments(BackupCase):
         self.assertEqual(self.metrics(), confirmed)
         self.root.post(path)
         self.assertEqual(self.metrics()["interval"], 0)
+
+
+class StoppingServer(BackupCase):
+    def test_a_backup_that_it_cuts_off_is_called_interrupted_without_advice_on_tls(self):
+        self.grow(self.workspace())
+        url = f"http://127.0.0.1:{self.server.port}"
+        with subprocess.Popen(
+            [BINARY, "backups", "create", "--url", url, "--to", "-"],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            env=environment_of({"KEYLEDGER_TOKEN": self.server.root_token}),
+        ) as backup:
+            self.assertTrue(backup.stdout.read(1))  # the full pipe holds up the rest
+            self.restart()
+            said = backup.communicate()[1].decode()
+        self.assertEqual(backup.returncode, UNAVAILABLE, said)
+        self.assertIn("the backup was interrupted", said)
+        self.assertNotIn("https", said)
