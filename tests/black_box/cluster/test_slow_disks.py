@@ -4,6 +4,8 @@ import collections
 import concurrent.futures
 import contextlib
 import dataclasses
+import hashlib
+import itertools
 import os
 import pathlib
 import secrets
@@ -13,6 +15,7 @@ import time
 from collections.abc import Callable, Iterator
 from functools import partial
 
+from harness.batches import BATCH, batch_body
 from harness.budget import budget
 from harness.cases import Key
 from harness.cluster import (
@@ -21,6 +24,7 @@ from harness.cluster import (
     STRETCH,
     HostedCluster,
     Node,
+    patient,
     quick_election,
     settled,
 )
@@ -28,6 +32,7 @@ from harness.cluster_cases import ClusterCase
 from harness.light_edge import LightEdge, make_group
 from harness.metrics import metric
 from harness.program import HarnessError, Server, eventually, run_program, within
+from harness.recorded import wait_until_recorded
 
 ALL_DELAYS = (0.05, 0.3, 0.7, 1, 2, 5)
 PAUSE_SECONDS = 0.2
@@ -384,6 +389,66 @@ class ChecksWithoutLimits(HostedCase):
 
     def test_none_is_refused_while_writes_block_at_a_follower(self) -> None:
         self.assert_harmless("a follower's writes block for 3 s", slow_writes(3), self.FOLLOWER)
+
+
+class ManyUses(HostedCase):
+    """A node indexes its uses as soon as it has `INDEXED_AT_ONCE`."""
+
+    election_seconds = DEFAULT_ELECTION_SECONDS
+    INDEXED_AT_ONCE, KEYS, BATCH_SIZE = 524_288, 32_000, 160
+    INDEXING_SECONDS = 20  # with syncs of 400 ms
+
+    def setUp(self) -> None:
+        self.leader = self.cluster.wait_for_leader()
+        home = self.workspace(self.leader)
+        self.plain = self.key(self.leader, home)
+        tokens = [secrets.token_hex(16) for _ in range(self.KEYS)]
+        item = {"name": "imported", "environment": "live", "scopes": []}
+        ids = []
+        for some in itertools.batched(tokens, 4000, strict=True):
+            digests = (hashlib.sha256(token.encode()).hexdigest() for token in some)
+            send = partial(
+                self.leader.root().post,
+                f"/v1/workspaces/{home}/keys:import",
+                {"items": [item | {"digest": f"sha256:{digest}"} for digest in digests]},
+                headers={"Idempotency-Key": secrets.token_hex(8)},
+            )
+            ids += [key["id"] for key in self.expect(settled(send), 201)["items"]]
+        self.edited = ids[len(ids) // 2]  # so that its rows lie among those that are indexed
+        self.batches = [
+            batch_body({"token": token} for token in some)
+            for some in itertools.batched(tokens, self.BATCH_SIZE, strict=True)
+        ]
+
+    def use_all(self) -> None:
+        with contextlib.closing(patient(self.leader)) as client:
+            for batch in self.batches:
+                self.assertEqual(client.post(BATCH, batch).status, 200)
+
+    def edit(self) -> None:
+        with contextlib.closing(self.leader.root()) as root:
+            root.patch(f"/v1/keys/{self.edited}", {"name": secrets.token_hex(4)})
+
+    def is_conclusive(self) -> bool:
+        for _ in range(self.INDEXED_AT_ONCE // self.KEYS):
+            self.use_all()
+            wait_until_recorded(self.leader)  # or the next checks would share these rows
+        slow, tally = self.cluster.followers()[0], Tally()
+        self.cluster.wait_until_applied()
+        machine = MachineWatch(self.election_seconds, self.cluster.nodes)
+        check = partial(tally.check, slow, self.plain, "valid")
+        with repeating(machine.sync), repeating(self.edit, pause=1), repeating(check, pause=0.1):
+            slow.host_below.slow_disk(0.4)
+            try:
+                self.use_all()
+                time.sleep(self.INDEXING_SECONDS)
+            finally:
+                slow.host_below.heal()
+        self.assertTrue(not tally.refused or machine.has_stalled, tally)
+        return not tally.refused
+
+    def test_a_follower_refuses_no_check_while_it_indexes_them_on_a_slow_disk(self) -> None:
+        eventually(self.is_conclusive, 120, "a round without refusals or a stall of the machine")
 
 
 class DeadLeader(HostedCase):
