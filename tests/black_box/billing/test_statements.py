@@ -107,6 +107,7 @@ class Requests(StatementCase):
             with contextlib.closing(self.server.client()) as client:
                 return client.post("/v1/verify", {"token": key.token}).json["valid"]
 
+        self.slug = self.workspace(requireCustomer=False)
         flushed = [{"rateLimit": {"limit": 1000, "window": "1s"}}]
         flushed += [{"quota": MONTHLY | more} for more in ({"overdraft": 100}, {"lease": True})]
         with concurrent.futures.ThreadPoolExecutor(8) as pool:

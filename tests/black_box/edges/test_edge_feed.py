@@ -137,7 +137,7 @@ class Scope(FeedCase):
         for after in (0, 1, 10**12):
             (opening,) = frames_of(Reader(client.get(f"/v1/edge/feed?after={after}").body))
             # The last byte is the ledger's format.
-            self.assertEqual((opening.kind, opening.body[-34:]), (OPENING, bytes(33) + b"\7"))
+            self.assertEqual((opening.kind, opening.body[-34:]), (OPENING, bytes(33) + b"\x08"))
         with client.open("GET", "/v1/edge/feed?after=0") as feed:
             self.assertEqual(feed.headers.get_all("X-Accel-Buffering"), ["no"])
 
