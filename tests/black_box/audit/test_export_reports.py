@@ -125,8 +125,12 @@ class SampleData(ExportCase):
         seq = json.loads((now / "index.json").read_text())["report"]["asOf"]["seq"]
         keys = self.offline("replay", *source, "--until", seq).stdout.splitlines()
         self.assertGreater(len(keys), 150)
+        inventory = json.loads((now / "inventory.json").read_text())["items"]
+        # The API gives a key's own status, and reports the one that its customer imposes.
+        reported = {row["id"]: {"status": row["status"]} for row in inventory}
         for key in map(impersonal, keys[:: budget(5, 1)]):
             served = impersonal(self.root.get(f"/v1/keys/{key['id']}?asOf={seq}").body)
+            served |= reported.get(key["id"], {})
             self.assertEqual(key, {name: served[name] for name in key})
 
 

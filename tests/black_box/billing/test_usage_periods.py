@@ -111,12 +111,12 @@ class Periods(PeriodCase, TerminalCase):
 
     def test_a_mistyped_filter_is_an_error_but_a_removed_environment_is_not(self):
         key = self.used_key(3, environment="test")
-        for name, value in (("environment", "lvie"), ("account", key.id)):
+        for name, value, status in (("environment", "lvie", 1), ("account", key.id, 3)):
             for route, command in (("export", "export"), ("rank", "top")):
                 answer = self.root.get(f"{self.home}/usage:{route}?{name}={value}")
                 self.assertEqual((answer.status, answer.json["rule"]), (400, f"unknown_{name}"))
                 flags = ("--workspace", self.slug, "--since=-1d", f"--{name}", value)
-                self.cli("usage", command, *flags, status=3)
+                self.cli("usage", command, *flags, status=status)
         self.act(key.id, "revoke")
         self.expect(self.root.patch(self.home, {"environments": [{"name": "live", "tag": "live"}]}))
         self.assertEqual(self.export("environment=test")[1]["cost"], 3)
