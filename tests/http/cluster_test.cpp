@@ -38,6 +38,8 @@ TEST_CASE("the cluster is told node by node, by the leader where it can be asked
                    .version = "0.3.0",
                    .certificate_ends = Timestamp(std::chrono::days(20'000)),
                    .newest_backup = Timestamp(std::chrono::days(19'000))};
+    const std::string since =
+        R"("requestsSince":")" + to_rfc3339(leader.tables.formats()->requests_since.time) + "\",";
     const std::string nodes =
         R"("nodes":[{"id":"1","role":"leader","edge":false,"api":"http://192.0.2.1:8470",)"
         R"("peer":"192.0.2.1:8471","format":0,"appliedSeq":null,"lagMs":null,"live":false,)"
@@ -48,8 +50,8 @@ TEST_CASE("the cluster is told node by node, by the leader where it can be asked
         R"("silentMs":3,"clockAheadMs":-5,"linkProblem":"it stopped responding",)"
         R"("version":"0.3.0","certificateExpiresAt":"2024-10-04T00:00:00.000Z",)"
         R"("lastContactAt":null,"disk":{"freeBytes":5,"sizeBytes":100,"level":"critical",)"
-        R"("oldestWriteSeconds":0}}],)"
-        R"("newestBackupAt":"2022-01-08T00:00:00.000Z"})";
+        R"("oldestWriteSeconds":0}}],)" +
+        since + R"("newestBackupAt":"2022-01-08T00:00:00.000Z"})";
     CHECK(leader.ask("GET /v1/cluster").body ==
           R"({"clusterId":"test","term":7,"format":1,"leader":"1","self":"1","member":true,)" +
               nodes);
@@ -63,7 +65,8 @@ TEST_CASE("the cluster is told node by node, by the leader where it can be asked
     follower.cluster.current = false;
     const Answer alone = follower.ask("GET /v1/cluster");
     CHECK(alone.body == R"({"clusterId":"test","term":0,"format":0,"leader":null,"self":"2",)"
-                        R"("member":true,"nodes":[],"newestBackupAt":null})");
+                        R"("member":true,"nodes":[],)" +
+                            since + R"("newestBackupAt":null})");
     CHECK(alone.has("X-Ledger-Stale: unknown"));
 }
 

@@ -16,7 +16,7 @@ TEST_CASE("the flag of each field sets its member, and errors in the member name
     for (const KeyMember& member : key_members) {
         const std::string name(member.name), flag = "--" + std::string(member.flag);
         INFO(name);
-        const std::string value = member.form == MemberForm::json ? "{}" : "5/1m";
+        const std::string value = member.form == MemberForm::json ? "{}" : "5/1h";
         const ParsedCommandLine parsed =
             parse_command_line(commands_table(), {"keys", "update", "key", flag, value});
         REQUIRE(parsed.problem.empty());
