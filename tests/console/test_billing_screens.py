@@ -92,6 +92,7 @@ class Billing(PortalJobCase):
         self.assert_quiet()
 
     def test_an_environment_stays_free_until_its_box_is_cleared(self) -> None:
+        self.key(owner="grace", quota={"limit": 5})
         page = self.signed_in("#/workspaces/hostreach")
 
         def save() -> object:
@@ -112,7 +113,6 @@ class Billing(PortalJobCase):
         self.assertEqual(save(), {"live": True})
         self.assert_presentable(page, "free-environment")
 
-        self.key(owner="grace", quota={"limit": 5})
         portal = self.open(context=self.context(**PHONE), owner="grace", locale="en")
         expect(portal.get_by_role("rowheader")).to_contain_text("Free of charge")
         portal.get_by_role("button", name="Zapier", exact=True).click()
