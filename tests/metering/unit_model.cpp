@@ -787,7 +787,11 @@ public:
                 for (Payer& each : payers) follow_terms(each, now);
                 break;
             default:
-                change(payer, step);
+                if (step.act == Act::set_quota && step.quota && step.quota != payer.own_quota &&
+                    is_free(step.who, now))
+                    note(answer, "refused", 1);
+                else
+                    change(payer, step);
         }
         return answer;
     }
