@@ -294,7 +294,7 @@ TEST_CASE("a wrong item of an import is blamed by its place") {
     }
     CHECK(blames_of(parse_import(with("5", ""))) ==
           std::vector<Blame>{{"/items/0/digest", Problem::not_a_string}});
-    for (const char* member : {"reason", "force", "hint", "token"}) {
+    for (const char* member : {"reason", "force", "token"}) {
         CHECK(blames_of(parse_import(with(good, ",\"" + std::string(member) + "\":\"x\""))) ==
               std::vector<Blame>{{"/items/0/" + std::string(member), Problem::unknown_field}});
     }
