@@ -71,7 +71,12 @@ std::string to_rfc3339(Timestamp time) {
 }
 
 void append_rfc3339(std::string& out, Timestamp time) {
-    assert(can_be_written(time));
+    // A forged or damaged event can state any time. It is shown as it is, and no parser takes it.
+    if (!can_be_written(time)) [[unlikely]] {
+        const absl::Time wild = absl::FromUnixMillis(time.time_since_epoch().count());
+        out += absl::FormatTime("%Y-%m-%dT%H:%M:%E3SZ", wild, absl::UTCTimeZone());
+        return;
+    }
     const auto day = std::chrono::floor<days>(time);
     const std::chrono::year_month_day date(day);
     const auto year = static_cast<unsigned>(static_cast<int>(date.year()));

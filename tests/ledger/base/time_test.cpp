@@ -43,6 +43,12 @@ TEST_CASE("a moment is written in UTC with milliseconds") {
     CHECK(out == std::string("at ") + text);
 }
 
+TEST_CASE("a moment outside the years 1 to 9999 is written as it is, and is not read") {
+    CHECK(to_rfc3339(at(253'402'300'800'001)) == "10000-01-01T00:00:00.001Z");
+    for (const Timestamp time : {Timestamp::min(), at(-62'135'596'800'001), Timestamp::max()})
+        CHECK_FALSE(parse_rfc3339(to_rfc3339(time)));
+}
+
 TEST_CASE("the examples of RFC 3339 section 5.8 are read") {
     CHECK(parse_rfc3339("1985-04-12T23:20:50.52Z") == at(482'196'050'520));
     CHECK(parse_rfc3339("1996-12-19T16:39:57-08:00") == at(851'042'397'000));
