@@ -452,6 +452,12 @@ constexpr auto refusal_rows = std::to_array<RefusalRow>({
      {"The environment `{0}` is free, so its keys can't have a quota. Use a rate limit instead.",
       "El entorno `{0}` es gratuito, así que sus claves no pueden tener cuota. Use un límite de "
       "frecuencia."}},
+    {Refusal::grace_unfinished, "grace_unfinished", ApiError::conflict,
+     {"The group's older token works until {0}, and a group has only two. Wait, or say which ends "
+      "now: set `end` (--end) to `older` or `current`. A grace of 0s ends both.",
+      "El token anterior del grupo sirve hasta el {0}, y un grupo solo tiene dos. Espere, o "
+      "indique cuál termina ahora: `end` (--end) con `older` o `current`. Una gracia de 0s termina "
+      "ambos."}},
 });
 // clang-format on
 static_assert(has_row_for_each_value(refusal_rows));

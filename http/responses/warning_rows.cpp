@@ -37,11 +37,6 @@ constexpr auto warning_rows = std::to_array<WarningRow>({
       "the key had.",
       "El token anterior termina el {0}, antes que el período de gracia, porque conserva el "
       "vencimiento que tenía la clave."}},
-    {WarningKind::older_token_ended, "older_token_ended",
-     {"The token from before the previous rotation ends now instead of at {0}, because a group "
-      "keeps only one old token.",
-      "El token previo a la rotación anterior termina ahora y no el {0}, porque un grupo solo "
-      "conserva un token antiguo."}},
     {WarningKind::outlives_maximum, "outlives_maximum",
      {"The new token outlives the workspace's maxKeyLifetime of {0}, because a rotation only "
       "renews an expiry that came from a maximum. To comply, set the expiry to {1} or earlier.",

@@ -97,9 +97,14 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeEdgeGroup& 
     if (command.disclose) set.disclose = *command.disclose;
     if (command.token) {
         set.token = *command.token;
-        set.older_token.reset();
-        if (command.grace > Duration::zero() && group.token != no_group_token)
+        const auto& older = group.older_token;
+        if (command.grace == Duration::zero() || group.token == no_group_token) {
+            set.older_token.reset();
+        } else if (command.ends != ChangeEdgeGroup::Ends::current) {
+            if (!command.ends && older && given.now < older->valid_until)
+                return Rejection{Refusal::grace_unfinished, "", {to_rfc3339(older->valid_until)}};
             set.older_token = {group.token, given.now + command.grace};
+        }
     }
     return set_group(given, std::move(set));
 }

@@ -172,14 +172,6 @@ ChangeWarnings warnings_of_rotation(const Circumstances& given, const RotateKey&
     return warnings;
 }
 
-ChangeWarnings warnings_of_group(const Circumstances& given, const ChangeEdgeGroup& command) {
-    const EdgeGroup* group = given.state.edges().find_group(command.group);
-    if (!group || !command.token || command.grace == Duration{}) return {};
-    const auto& older = group->older_token;
-    if (!older || older->valid_until <= given.now) return {};
-    return {{WarningKind::older_token_ended, {to_rfc3339(older->valid_until)}}};
-}
-
 }  // namespace
 
 ChangeWarnings warnings_of_events(const Circumstances& given, std::span<const Draft> events) {
@@ -187,8 +179,6 @@ ChangeWarnings warnings_of_events(const Circumstances& given, std::span<const Dr
     if (given.customer()) return warnings;
     if (const auto* rotate = get_if<RotateKey>(&given.submission.command))
         return warnings_of_rotation(given, *rotate, events);
-    if (const auto* change = get_if<ChangeEdgeGroup>(&given.submission.command))
-        return warnings_of_group(given, *change);
     for (const Draft& event : events) {
         const WorkspaceState* workspace = given.state.workspace(event.workspace);
         if (!workspace) continue;

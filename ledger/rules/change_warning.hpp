@@ -15,7 +15,6 @@ enum class WarningKind : std::uint8_t {
     period_differs,       // the quota
     meter_removed,        // the meter
     grace_cut_short,      // the key's expiry before the rotation
-    older_token_ended,    // when the edge group's token would have ended
     outlives_maximum,     // the maximum, and the latest expiry that it allows
     overage_unreachable,  // the quota with overage, and the one that denies first
 };

@@ -495,6 +495,9 @@ struct ChangeEdgeGroup {
     std::optional<std::uint32_t> disclose{};
     std::optional<Digest> token{};
     Duration grace{};  // for the token that `token` replaces
+    // A group has room for two tokens, so one must end if a third comes during a grace period.
+    enum class Ends : std::uint8_t { older, current };
+    std::optional<Ends> ends{};
 };
 // Also ends the runs of its edges, each with a UsageGap.
 struct RemoveEdgeGroup {

@@ -128,6 +128,7 @@ enum class Refusal : std::uint8_t {
     edge_run_ended,    // or is unknown: the edge must start a new run, with a larger boot
     edge_refused,      // its number is taken, or what it says is malformed or outside its group
     free_environment,  // a quota for a key whose checks cost nothing
+    grace_unfinished,  // of an edge group's older token
 };
 
 struct Rejection {

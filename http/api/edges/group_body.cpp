@@ -63,6 +63,8 @@ Parsed<GroupBody> parse_group_rotation(std::string_view body) {
     return read_body<GroupBody>(or_empty_object(body), [](Members& members, GroupBody& into) {
         into.stated.grace =
             members.given("grace").duration({}, group_grace_max).value_or(group_grace_default);
+        if (const auto ends = members.given("end").word({"older", "current"}))
+            into.stated.ends = static_cast<ChangeEdgeGroup::Ends>(*ends);
         read_remarks(members, into.remarks);
     });
 }

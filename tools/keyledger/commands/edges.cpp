@@ -205,6 +205,7 @@ ExitCode run_edges_change_group(Api& api) {
 ExitCode run_edges_rotate_token(Api& api) {
     RequestBody body(api.line());
     body.text("grace", "grace");
+    body.text("end", "end");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const std::string group = TRY(resolve_edge_group(api, api.line().arguments.front()));

@@ -51,12 +51,8 @@ std::string lost_secret_advice(const Api& api, const JsonValue& response, Secret
                 (end ? " ends at " + to_rfc3339(*end) : " no longer works");
     }
     text += ". For a new " + secret_word(holder) + ", run `" + rotation_command(holder) + " " + id;
-    // An edge group keeps only one old token.
-    if (const auto grace = api.line().value("grace");
-        end && grace && holder != SecretOf::edge_group)
-        text += " --grace " + *grace;
-    text += "`";
-    if (end && holder == SecretOf::edge_group) text += ", which ends the old one at once";
+    if (const auto grace = api.line().value("grace"); end && grace) text += " --grace " + *grace;
+    text += end && holder == SecretOf::edge_group ? " --end current`" : "`";
     if (is_rotation && !end && holder == SecretOf::key &&
         text_at(record, "workspace") == "system") {
         text +=

@@ -30,6 +30,7 @@ constexpr CommandFlag change_flags[] = {
 };
 constexpr CommandFlag rotate_flags[] = {
     {"grace", "DURATION", "How long the old token still works, at most 30d [24h]"},
+    {"end", "older|current", "The token that ends at once, if two still work"},
     quiet,
     if_match,
 };
