@@ -429,6 +429,25 @@ paths:
           description: Whether the key has no expiry.
           schema:
             type: boolean
+        - name: useUnknownSince
+          in: query
+          description: |
+            Keys that were imported since then, and may have been unused for longer: no use is known, here or from the
+            old system. Like `ageUnknownSince`, it leaves out keys that have ended with their account.
+          schema:
+            $ref: '#/components/schemas/TimeParameter'
+        - name: ageUnknownSince
+          in: query
+          description: Keys that were imported since then without their `createdAt`, and never rotated.
+          schema:
+            $ref: '#/components/schemas/TimeParameter'
+        - name: countOnly
+          in: query
+          description: |
+            Each page has a `count` in place of its items; add up those of all pages. Not with `counts`, and only in
+            the order of creation.
+          schema:
+            type: boolean
         - name: overLifetime
           in: query
           description: Whether the workspace has a `maxKeyLifetime`, and the key expires later than that allows, or never.
@@ -6358,7 +6377,8 @@ paths:
       summary: Replace an edge group's token
       description: |
         Scope `cluster:write`, and an unrestricted caller, as for a new group. The replaced token works during the
-        grace period. Any earlier token ends at once, with the warning `older_token_ended`.
+        grace period. Until that ends, another rotation needs `end` or a `grace` of `0s`, which ends both tokens.
+        Otherwise it gets 409 (`grace_unfinished`).
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -6393,6 +6413,8 @@ paths:
           $ref: '#/components/responses/Forbidden'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
         '412':
           $ref: '#/components/responses/PreconditionFailed'
         '413':
@@ -14448,6 +14470,9 @@ components:
           description: The keys on this page.
           items:
             $ref: '#/components/schemas/Key'
+        count:
+          type: integer
+          description: With `countOnly`, how many matching keys this page stands for.
         counts:
           $ref: '#/components/schemas/ListCounts'
         nextCursor:
@@ -15712,6 +15737,11 @@ components:
         grace:
           description: 'How long the replaced token works too, at most 30 days. Default: `24h`.'
           $ref: '#/components/schemas/Duration'
+        end:
+          type: string
+          enum: [older, current]
+          description: |
+            The token that ends at once. With `current`, as for a token that was lost, the older one keeps its grace period.
         reason:
           $ref: '#/components/schemas/Reason'
         force:
@@ -18258,7 +18288,7 @@ components:
                  review_not_found, review_closed, review_incomplete, review_not_signed, review_too_large,
                  too_many_reviews, not_in_review, person_required, own_request, rules_widened,
                  too_many_edges, edge_not_found, edge_not_silent, edge_too_old, edge_run_ended, edge_refused,
-                 free_environment,
+                 free_environment, grace_unfinished,
                  is_identity, person_exists, not_a_workload, not_an_admin_key, unknown_issuer, audience_reserved,
                  no_role, groups_overage, person_blocked, workload_blocked, claim_mismatch, too_many_exchanges,
                  blocked_by_stronger, caller_descends, ends_caller, not_an_administrator,
@@ -18284,7 +18314,7 @@ components:
                 type: string
                 description: |
                   One of `limit_raised`, `exception_kept`, `limit_removed`, `period_differs`, `meter_removed`,
-                  `grace_cut_short`, `outlives_maximum`, `older_token_ended`,
+                  `grace_cut_short`, `outlives_maximum`,
                   and `overage_unreachable`. Later versions may add more.
               arguments:
                 type: array

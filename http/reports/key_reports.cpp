@@ -45,13 +45,6 @@ std::uint64_t working_secrets(const JsonValue& key, Timestamp at) {
     return static_cast<std::uint64_t>(std::count_if(secrets.begin(), secrets.end(), works));
 }
 
-// A minted token always has a hint.
-bool was_imported(const JsonValue& key) {
-    return std::ranges::any_of(items_at(key, "secrets"), [](const JsonValue& secret) {
-        return text_at(secret, "hint").empty();
-    });
-}
-
 KeyPast past_of(const JsonValue& key) {
     const JsonValue* const past = key.find("beforeImport");
     if (!past) return {};
@@ -133,17 +126,6 @@ std::optional<JsonValue> dormant_item(const JsonValue& key, Timestamp cutoff, Ti
 
 std::optional<JsonValue> over_age_item(const JsonValue& key, Timestamp cutoff, Timestamp at) {
     return aged_item(key, time_at(key, "rotatedAt"), past_of(key).created_at, "secret", cutoff, at);
-}
-
-bool may_be_dormant_unseen(const JsonValue& key, Timestamp cutoff) {
-    const KeyPast past = past_of(key);
-    return time_at(key, "createdAt") >= cutoff && !time_at(key, "lastUsedAt") &&
-           !past.unused_since() && past.created_at < cutoff && was_imported(key) && may_work(key);
-}
-
-bool may_be_over_age_unseen(const JsonValue& key, Timestamp cutoff) {
-    return time_at(key, "createdAt") >= cutoff && !time_at(key, "rotatedAt") &&
-           !past_of(key).created_at && was_imported(key) && may_work(key);
 }
 
 std::optional<JsonValue> unending_item(const JsonValue& key, Timestamp at) {

@@ -37,12 +37,8 @@ private:
 std::optional<JsonValue> dormant_item(const JsonValue& key, Timestamp cutoff, Timestamp at);
 
 // Whose newest secret is from before `cutoff`: with `secretSince` and its age in whole days.
+// Like dormant_item, it takes the old system's word, and then adds `accordingTo`.
 std::optional<JsonValue> over_age_item(const JsonValue& key, Timestamp cutoff, Timestamp at);
-
-// Both take the old system's word for an imported key, and then add `accordingTo`. These two say
-// whether they leave the key out only because that word is missing.
-bool may_be_dormant_unseen(const JsonValue& key, Timestamp cutoff);
-bool may_be_over_age_unseen(const JsonValue& key, Timestamp cutoff);
 
 // That nothing ends by itself.
 std::optional<JsonValue> unending_item(const JsonValue& key, Timestamp at);

@@ -280,19 +280,18 @@ Called<std::uint64_t> count_unknown_pasts(ReportRun& run, Report report) {
     if (report != Report::dormant && report != Report::over_age) return count;
     const bool is_of_use = report == Report::dormant;
     const Timestamp cutoff = is_of_use ? run.source.unused_since : run.source.rotated_before;
-    const auto is_unknown = is_of_use ? may_be_dormant_unseen : may_be_over_age_unseen;
-    // The ledger itself knows enough of the keys that it has had since before the cut-off.
-    const auto take = [&](const std::vector<JsonValue>& keys) {
-        for (const JsonValue& key : keys) {
-            if (time_at(key, "createdAt") < cutoff) return ListStep::stop;
-            if (is_unknown(key, cutoff)) ++count;
-        }
-        return ListStep::go_on;
-    };
-    const Parameters newest{
-        {"asOf", run.source.as_of}, {"order", "newest"}, {"status", "active,suspended,pending"}};
+    // With the newest first, the server stops at the first key from before the cut-off.
+    const Parameters unknown{{"asOf", run.source.as_of},
+                             {"order", "newest"},
+                             {"status", "active,suspended,pending"},
+                             {is_of_use ? "useUnknownSince" : "ageUnknownSince",
+                              to_rfc3339(std::max(cutoff, Timestamp{}))},
+                             {"countOnly", "true"}};
+    const auto go_on = [](const std::vector<JsonValue>&) { return ListStep::go_on; };
+    const auto add = [&](const JsonValue& page) { count += number_at(page, "count").value_or(0); };
     const std::vector<std::string> slugs = TRY(report_workspaces(run));
-    for (const std::string& slug : slugs) TRY(run.api.each_page(path_of(slug), newest, take));
+    for (const std::string& slug : slugs)
+        TRY(run.api.walk_list(path_of(slug), unknown, {.on_page = go_on, .on_members = add}));
     return count;
 }
 

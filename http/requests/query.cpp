@@ -171,7 +171,8 @@ std::optional<Timestamp> QueryReader::time(std::string_view name, Timestamp now,
     const std::optional<Timestamp> time = parse_time(with_plus(*value), now, role);
     if (!time) add_fault(name, FieldProblem::not_a_time);
     // Six minutes in place of six months would list almost every key as one to revoke.
-    if ((name == "unusedSince" || name == "rotatedBefore" || name == "expiresBefore") &&
+    if ((name == "unusedSince" || name == "rotatedBefore" || name == "expiresBefore" ||
+         name.ends_with("UnknownSince")) &&
         may_mean_months(with_plus(*value))) {
         add_fault(name, FieldProblem::minutes_or_months);
         return std::nullopt;

@@ -58,6 +58,16 @@ bool outlives_maximum(const KeyState& key, const WorkspaceDocument& workspace) {
     return !expiry || *expiry > token_created_at(key) + *workspace.max_key_lifetime;
 }
 
+bool is_use_unknown(const KeyState& key, const KeyUse& use, Timestamp since) {
+    // The least time stands for uses that the caller hasn't read yet.
+    if (use.last_used_at > Timestamp::min()) return false;
+    return !key.past || (!key.past->unused_since() && key.past->created_at < since);
+}
+
+bool is_age_unknown(const KeyState& key) {
+    return !token_rotated_at(key) && (!key.past || !key.past->created_at);
+}
+
 bool is_unwanted(std::optional<bool> wanted, bool actual) {
     return wanted.has_value() && *wanted != actual;
 }
@@ -72,6 +82,11 @@ bool KeyFilter::matches(const KeyState& key, const KeyUse& use, const WorkspaceD
                         Timestamp now) const {
     const KeySettings& settings = key.settings;
     if (!status.matches(key, use, now)) return false;
+    if (const auto since = created_since();
+        since && (key.origin != Origin::imported || key.created_at < *since))
+        return false;
+    if (use_unknown_since && !is_use_unknown(key, use, *use_unknown_since)) return false;
+    if (age_unknown_since && !is_age_unknown(key)) return false;
     if (customers_with && !key.is_customer()) return false;
     if (customers_with && !customers_with->empty() &&
         std::ranges::count(*customers_with, customer_status(key, now)) == 0)

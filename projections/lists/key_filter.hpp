@@ -5,6 +5,7 @@
 #include "projections/lists/key_health.hpp"
 #include "projections/tables/key_search.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -19,6 +20,12 @@ struct KeyFilter {
     std::optional<std::string> text{};  // as folded_without_marks() spells it
     std::optional<KeyId> account{};
     std::optional<bool> has_account{}, never_expires{}, is_over_lifetime{}, has_full_access{};
+    // Imported since then, and nothing says whether it was last used, or created, before.
+    std::optional<Timestamp> use_unknown_since{}, age_unknown_since{};
+    // No key that the ledger has had for longer can match.
+    std::optional<Timestamp> created_since() const {
+        return std::max(use_unknown_since, age_unknown_since);
+    }
     bool is_about_scopes() const { return scope || has_full_access.has_value(); }
     std::optional<std::set<KeyId>> ids{};
     const Authority* customer = nullptr;      // only the keys within its bounds

@@ -44,6 +44,7 @@ struct Listing {
     std::size_t left;
     KeyReader reader = KeyReader::administrator;
     std::size_t past_keys = 0;  // read from the history for this page
+    std::uint64_t counted = 0;  // instead of being shown
     std::shared_ptr<PinnedUses> pinned{};
     std::optional<LimitedChecks> unused_period{}, used_period{};  // of the filters, if given
     enum class Stage : std::uint8_t { indexing, pinning, reading } stage = Stage::indexing;
@@ -70,10 +71,19 @@ void list_key(const AdminDoor& door, const ListedKey& key, std::uint64_t until, 
     if (!needs_account && !is_listed(listing, key)) return;
     const AccountStanding standing =
         listing.standings.imposed_on(state, listing.query.moment.seq, listing.query.moment.at);
+    // As the reports have it, a key that has ended with its account has no past to judge.
+    if (listing.filter.created_since() &&
+        (standing.closed_at || (standing.has_expired(listing.query.moment.at) &&
+                                !standing.suspended_at && !state.suspended_at)))
+        return;
     std::optional<KeyState> copy;
     if (standing.scopes) standing.limit_scopes_of(copy.emplace(state));
     const KeyState& limited = copy ? *copy : state;
     if (needs_account && !is_listed(listing, {limited, use, place})) return;
+    if (listing.request.only_counts) {
+        ++listing.counted;
+        return;
+    }
     const SecretTimes secrets =
         secret_times_as_of(door.history(), door.tables().secret_uses(), PastKey{state, use}, until);
     const KeyUse shown = door.past().use_for(listing.reader, state, use);
@@ -117,6 +127,9 @@ bool list_slice(const AdminDoor& door, Listing& listing, JsonWriter& writer) {
         if (listing.left == 0) return true;
         const KeyEntry& slot = *listing.entry.keys[*place];
         slot.read(state);
+        if (listing.query.order == KeyOrder::newest &&
+            state.created_at < listing.filter.created_since())
+            return false;
         const KeyUse use = slot.use();
         // Where no event has spoken of the key since, it stands as it stood.
         const bool is_unchanged = state.seq <= seq && door.history().rewind_plan(state, seq);
@@ -381,6 +394,7 @@ asio::awaitable<Handled> list_keys(AdminDoor& door, Exchange& exchange, const Ca
     } else {
         const bool is_written = co_await write_next_keys(door, listing, list);
         if (!is_written) co_return ApiError::unavailable;
+        if (request.only_counts) list.members().field("count", listing.counted);
     }
     if (request.as_of) note_past_list(door, exchange, caller, query, listing);
     co_return answer_json(exchange, 200, list.finish());

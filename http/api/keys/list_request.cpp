@@ -58,6 +58,8 @@ KeyFilter read_key_filter(QueryReader& query, Listed listed, Timestamp now) {
     filter.status.unused_since = query.time("unusedSince", now, TimeRole::past);
     filter.status.expires_before = query.time("expiresBefore", now, TimeRole::future);
     filter.status.rotated_before = query.time("rotatedBefore", now, TimeRole::past);
+    filter.use_unknown_since = query.time("useUnknownSince", now, TimeRole::past);
+    filter.age_unknown_since = query.time("ageUnknownSince", now, TimeRole::past);
     filter.status.has_old_hash = query.boolean("oldHash");
     filter.status.is_session = query.boolean("sessions").value_or(false);
     if (query.boolean("forged").value_or(false)) filter.forged.emplace();
@@ -100,12 +102,39 @@ void read_list_position(QueryReader& query, ListRequest& request) {
 }  // namespace
 
 QueryReader list_query(std::string_view query) {
-    return {query, {"limit",      "cursor",       "asOf",         "order",         "health",
-                    "counts",     "status",       "environment",  "owner",         "scope",
-                    "q",          "unusedSince",  "overLifetime", "expiresBefore", "rotatedBefore",
-                    "sessions",   "account",      "forged",       "oldHash",       "plan",
-                    "hasAccount", "neverExpires", "fullAccess",   "ids",           "usedSince",
-                    "quotaUsed",  "refused",      "revokedTried", "oldSecretInUse"}};
+    return {query,
+            {"limit",
+             "cursor",
+             "asOf",
+             "order",
+             "health",
+             "counts",
+             "status",
+             "environment",
+             "owner",
+             "scope",
+             "q",
+             "unusedSince",
+             "overLifetime",
+             "expiresBefore",
+             "rotatedBefore",
+             "sessions",
+             "account",
+             "forged",
+             "oldHash",
+             "plan",
+             "hasAccount",
+             "neverExpires",
+             "fullAccess",
+             "ids",
+             "usedSince",
+             "quotaUsed",
+             "refused",
+             "revokedTried",
+             "oldSecretInUse",
+             "useUnknownSince",
+             "ageUnknownSince",
+             "countOnly"}};
 }
 
 ListRequest read_list_request(QueryReader& query, Listed listed, const Authority* customer,
@@ -119,11 +148,12 @@ ListRequest read_list_request(QueryReader& query, Listed listed, const Authority
                      .has_old_secret_in_use = query.boolean("oldSecretInUse")},
         .as_of = query.moment("asOf", now),
         // The cursor of a sorted list would tell a customer how many keys the workspace has.
-        .sorting = read_key_sorting(query, customer || query.has("asOf")),
+        .sorting = read_key_sorting(query, customer || query.has("asOf") || query.has("countOnly")),
         .wants_health = query.boolean("health").value_or(false),
-        .wants_counts = query.boolean("counts").value_or(false)};
+        .wants_counts = query.boolean("counts").value_or(false),
+        .only_counts = query.boolean("countOnly").value_or(false)};
     if (customer) {
-        for (const char* name : {"asOf", "counts"})
+        for (const char* name : {"asOf", "counts", "countOnly"})
             if (query.has(name)) query.add_fault(name, FieldProblem::unknown_parameter);
         request.filter.owner = customer->bound_owner->owner;
         request.filter.customer = customer;
@@ -135,6 +165,8 @@ ListRequest read_list_request(QueryReader& query, Listed listed, const Authority
         if (request.as_of && query.has(name))
             query.add_fault(name, FieldProblem::both_fields, {std::string("asOf, ") + name});
     }
+    if (request.only_counts && request.wants_counts)
+        query.add_fault("counts", FieldProblem::both_fields, {"countOnly, counts"});
     read_list_position(query, request);
     return request;
 }

@@ -22,6 +22,7 @@ struct ListRequest {
     Page page{};                     // its position applies to the order of creation
     std::optional<KeyRank> after{};  // the cursor, in any order
     bool wants_health = false, wants_counts = false;
+    bool only_counts = false;  // the page says how many keys match, and shows none
 
     bool is_sorted() const { return sorting.by != KeySorting::By::creation; }
 };
