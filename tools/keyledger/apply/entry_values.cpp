@@ -3,6 +3,7 @@
 #include "http/text/plain_words.hpp"
 #include "http/text/written_time.hpp"
 #include "http/text/written_values.hpp"
+#include "ledger/base/moment.hpp"
 #include "ledger/values/token_text.hpp"
 #include "tools/keyledger/commands/webhook_headers.hpp"
 #include "tools/keyledger/input/placeholder.hpp"
@@ -85,6 +86,10 @@ private:
                 replace(item, entry_value(item, parent), pointer);
                 lines.items[i].items.resize(item.items.size(), {.line = lines.items[i].line});
             }
+            if (const JsonValue* length = is_typed ? minutes_like_months(item) : nullptr)
+                doubt(length == &item ? pointer : pointer + "/window",
+                      "The unit m means minutes. Write months as days, such as 180d, or minutes "
+                      "as seconds.");
         }
     }
 
@@ -117,6 +122,13 @@ private:
 };
 
 }  // namespace
+
+JsonValue* minutes_like_months(JsonValue& field) {
+    JsonValue* length = field.name == "maxKeyLifetime" ? &field : nullptr;
+    for (JsonValue& member : field.items)
+        if (field.name == "quota" && member.name == "window") length = &member;
+    return length && may_mean_months(length->text) ? length : nullptr;
+}
 
 std::vector<std::string> read_entry_values(const ConfigKind& kind, ConfigEntry& entry) {
     return EntryReader(kind, entry).read();

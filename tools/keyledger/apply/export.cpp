@@ -1,11 +1,27 @@
 #include "ledger/base/log_value.hpp"
+#include "ledger/base/time.hpp"
 #include "tools/keyledger/apply/apply.hpp"
+#include "tools/keyledger/apply/entry_values.hpp"
 #include "tools/keyledger/apply/planner.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <algorithm>
+#include <chrono>
 
 namespace keyledger { inline namespace tools {
+namespace {
+
+// So that another ledger accepts the file too.
+void write_minutes_as_seconds(JsonValue& value) {
+    if (JsonValue* length = minutes_like_months(value)) {
+        const Duration minutes = parse_duration(length->text).value_or(Duration{});
+        length->text = std::to_string(minutes / std::chrono::seconds(1)) + "s";
+    }
+    for (JsonValue& item : value.items)
+        if (item.name != "errors") write_minutes_as_seconds(item);
+}
+
+}  // namespace
 
 ExitCode export_configuration(Api& api) {
     for (const std::string flag : {"file", "dry-run", "prune", "yes", "reason", "secrets-to"})
@@ -49,6 +65,7 @@ ExitCode export_configuration(Api& api) {
         add_member(document, kind->section, kind->key.empty() ? entries.items.front() : entries);
     }
     if (document.items.empty()) return refusal;
+    write_minutes_as_seconds(document);
     return print_all(comments + yaml_text(document)) ? ExitCode::success : ExitCode::error;
 }
 
