@@ -4,6 +4,7 @@
 #include "ledger/base/filled_lines.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/values/old_hash_text.hpp"
+#include "ledger/values/token_text.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -17,6 +18,9 @@ Result<std::vector<Pepper>, std::string> parse_peppers(std::string_view text) {
     for (const auto& [number, line] : numbered_lines(text)) {
         if (!is_utf8(line) || std::ranges::any_of(line, [](unsigned char c) { return c < ' '; }))
             return "it must be UTF-8 text without control characters; write other bytes as hex:...";
+        // Only at the start, because a generated pepper may well have "$(" and ")" somewhere.
+        if (has_placeholder(line) && !has_placeholder(line.substr(1)))
+            return "it has a variable that was not expanded; if that is the pepper, use hex:...";
         const std::optional<std::string> bytes = line.starts_with(hex_label)
                                                      ? from_hex(line.substr(hex_label.size()))
                                                      : std::string(line);

@@ -1,7 +1,6 @@
 #include "tools/keyledger/cli/command_settings.hpp"
 
 #include "http/text/wording.hpp"
-#include "tools/keyledger/input/placeholder.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <cassert>
@@ -20,8 +19,6 @@ LoadedSettings load_command_settings(const CommandLine& line) {
             "keyledger: ignored these variables, which Kubernetes sets for a service of that "
             "name: " +
             joined(loaded.ignored, ", "));
-    for (const std::string& place : loaded.placeholders)
-        if (is_told) print_error(place + placeholder_warning);
     return loaded;
 }
 

@@ -39,8 +39,6 @@ ExitCode start_server(const CommandLine& /*line*/, const LoadedSettings& loaded)
     }
     if (!loaded.ignored.empty())
         log.logger->info("kubernetes_variables_ignored names=\"{}\"", joined(loaded.ignored, ", "));
-    for (const std::string& place : loaded.placeholders)
-        log.logger->warn("variable_not_expanded place={}", log_value(place));
     return run_serve(loaded.settings, *log.logger);
 }
 

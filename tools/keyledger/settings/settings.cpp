@@ -2,6 +2,7 @@
 
 #include "ledger/base/log_value.hpp"
 #include "ledger/values/token_text.hpp"
+#include "tools/keyledger/input/placeholder.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/settings/settings_check.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
@@ -164,11 +165,11 @@ private:
     }
 
     void take(const SettingRow& setting, const RawValue& raw) {
+        for (const RawValue::Part& part : raw.parts)
+            if (has_placeholder(part.text)) return problem(part.place + ": " + placeholder_refusal);
         std::optional<std::string> wrong = store(setting.field(loaded_.settings), raw);
         if (wrong) return problem(std::move(*wrong));
         loaded_.places[std::string(setting.name)] = raw.place;
-        for (const RawValue::Part& part : raw.parts)
-            if (has_placeholder(part.text)) loaded_.placeholders.push_back(part.place);
     }
 
     static bool is_of_client(std::string_view variable) {

@@ -183,7 +183,6 @@ struct LoadedSettings {
     // Variables that are no settings: Kubernetes sets them in each pod for a service whose name
     // begins with keyledger.
     std::vector<std::string> ignored;
-    std::vector<std::string> placeholders{};  // places of values that seem to contain a variable
     // Each a line, `place: what is wrong`. If there is any, `settings` is not to be used, and the
     // program ends with `exit_code`.
     std::vector<std::string> problems;
