@@ -69,17 +69,40 @@ bool is_api_key(const JsonValue& key) {
            std::ranges::all_of(key.items, is_api_member);
 }
 
+// Whether a page says that another follows. Nothing if it doesn't say.
+std::optional<bool> page_goes_on(const JsonValue& page) {
+    std::optional<bool> goes_on;
+    for (const JsonValue& member : page.items) {
+        const std::string word = plain_word(member.name);
+        // Such a list may give a cursor on its last page too.
+        if (is_one_of(" hasmore hasnext hasnextpage ", word) && member.kind == JsonKind::boolean)
+            return member.truth;
+        std::optional<bool> says;
+        if (is_one_of(" pagination paging pageinfo meta links ", word))
+            says = page_goes_on(member);
+        else if (is_one_of(" next cursor nextcursor nextpage nextpagetoken nexttoken ", word))
+            says = member.truth || !member.items.empty() ||
+                   (!member.text.empty() && member.text != "0");
+        goes_on = std::max(goes_on, says);
+    }
+    return goes_on;
+}
+
 // The array in one page of a list, such as {"data": [...], "next": null}. Null for other objects.
 const JsonValue* keys_of_page(const JsonValue& page) {
-    const JsonValue* keys = nullptr;
-    for (const JsonValue& member : page.items) {
-        if (!keys && member.kind == JsonKind::array &&
-            is_one_of(" data items keys rows results ", member.name))
-            keys = &member;
-        else if (!is_one_of(" next previous offset total count ", member.name))
-            return nullptr;
-    }
-    return keys;
+    const auto holds_keys = [](const JsonValue& member) {
+        return member.kind == JsonKind::array &&
+               is_one_of(" data items keys rows results ", member.name);
+    };
+    const auto keys = std::ranges::find_if(page.items, holds_keys);
+    if (keys == page.items.end()) return nullptr;
+    // Unless the page says where the list ends, an unknown member may be what says so.
+    const bool says_end = page_goes_on(page).has_value();
+    const auto is_about_page = [&](const JsonValue& member) {
+        return &member == &*keys || is_one_of(" next previous offset total count ", member.name) ||
+               (says_end && member.kind != JsonKind::array);
+    };
+    return std::ranges::all_of(page.items, is_about_page) ? &*keys : nullptr;
 }
 
 // JSON of other systems, as rows of a table: each member is a column, and a nested one is `a.b`.
@@ -247,10 +270,7 @@ ImportRow ImportFormat::read_json(std::string_view record, std::uint64_t line) {
 
 ImportRow ImportFormat::read_page(const JsonValue& page, const JsonValue& keys,
                                   std::uint64_t line) {
-    const JsonValue* const next = page.find("next");
-    const bool goes_on =
-        next && (next->truth || !next->items.empty() || (!next->text.empty() && next->text != "0"));
-    unfinished_page_ = goes_on ? line : 0;
+    unfinished_page_ = page_goes_on(page).value_or(false) ? line : 0;
     paged_keys_ += keys.items.size();
     // `count` is the size of either the page or the list, so the file must have as many in any
     // case.
@@ -332,7 +352,7 @@ std::string ImportFormat::settle() {
     }
     if (unfinished_page_ == 0) return plan_.problem();
     return std::to_string(unfinished_page_) +
-           ": the list goes on at the address in \"next\": append the other pages to the file";
+           ": the list goes on after this page: append the other pages to the file";
 }
 
 }}  // namespace keyledger::http

@@ -109,12 +109,18 @@ std::optional<ColumnKind> kind_of_past_column(std::string_view word) {
 }
 
 void add_imported_past(RowParts& parts, ImportPlan& plan, const RowPlace& place, ImportItem& key) {
-    if (const auto created = past_time_in(parts[ColumnKind::created], plan, place))
-        key.add_text("createdAt", to_rfc3339(*created));
-    if (const auto used = past_time_in(parts[ColumnKind::last_used], plan, place))
+    const auto created = past_time_in(parts[ColumnKind::created], plan, place);
+    if (created) key.add_text("createdAt", to_rfc3339(*created));
+    const RowCell use = parts[ColumnKind::last_used];
+    const auto used = past_time_in(use, plan, place);
+    // One of them may lack its time of day, or its zone.
+    if (used && *used + std::chrono::days(1) < created) {
+        if (use.column->early_at == 0) use.column->early_at = place.line;
+    } else if (used) {
         key.add_text("lastUsedAt", to_rfc3339(*used));
-    else if (says_never_used(parts))
+    } else if (says_never_used(parts)) {
         key.add_value("neverUsed", json_truth(true));
+    }
     if (const std::string hint = hint_in(parts); !hint.empty()) key.add_text("hint", hint);
 }
 
@@ -125,6 +131,11 @@ std::vector<std::string> notices_about_past(const ImportPlan& plan) {
         if (column.unread_at > 0) {
             notices.push_back("column " + log_value(column.name) + " has no past time in line " +
                               std::to_string(column.unread_at) + "; such values stay unknown");
+        }
+        if (column.early_at > 0) {
+            notices.push_back("column " + log_value(column.name) +
+                              " has a use before the key's creation in line " +
+                              std::to_string(column.early_at) + "; such values stay unknown");
         }
         const DayOrders::Unsettled date = column.dates.unsettled();
         if (date.line > 0 && day_order_of_file(column, plan) == DayOrder::unknown) {

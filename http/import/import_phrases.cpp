@@ -49,8 +49,8 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
     {"names no column for the digests, such as digest or token_hash; use --column digest=NAME",
      "no nombra ninguna columna de hashes, como digest o token_hash; use --column digest=NOMBRE"},
     {"has {#} cells, but the first line", "tiene {} celdas, pero la primera línea tiene"},
-    {R"(the list goes on at the address in "next": append the other pages to the file)",
-     R"(la lista continúa en la dirección de "next": añada las demás páginas al archivo)"},
+    {"the list goes on after this page: append the other pages to the file",
+     "la lista continúa tras esta página: añada las demás páginas al archivo"},
     {"the list has {#} keys, but the file only {#}: append the other pages to the file",
      "la lista tiene {} claves, pero el archivo solo {}: añada las demás páginas al archivo"},
     // JSON
@@ -320,6 +320,8 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
      "los plugins pueden admitir, denegar o limitar estos grupos: use --column "
      "scopes/group=consumer_groups y compruebe esos permisos en su API"},
     {"has no past time in line {#}", "no tiene una fecha pasada en la línea {}"},
+    {"has a use before the key's creation in line {#}",
+     "tiene un uso anterior a la creación de la clave en la línea {}"},
     {"such values stay unknown", "esos valores quedan como desconocidos"},
     {"it names", "contiene"},
     {"a ttl of 0 sets no expiry, as in Kong", "un ttl de 0 no fija caducidad, como en Kong"},

@@ -61,6 +61,7 @@ struct ImportColumn {
     std::uint64_t stops_at = 0;   // the first line in which it stops the import
     std::uint64_t label_at = 0;   // the first line in which its value is ignored as a label
     std::uint64_t unread_at = 0;  // the first line in which a time of its past stays unknown
+    std::uint64_t early_at = 0;   // the first line in which its use is before the key's creation
     // A table's `account` holds either labels or the IDs of accounts.
     bool may_hold_labels = false;
     bool needs_ids = false;  // the workspace or another row has an account
