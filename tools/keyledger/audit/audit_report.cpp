@@ -233,34 +233,39 @@ Result<ReportCaller, Failure> replay_for_report(ExportApi& api, const CommandLin
     return api.caller();
 }
 
-// False if the workspace's catalogue lacks the scope, and no key has ever had it by name. A
-// wildcard doesn't count, because it covers a mistyped scope too.
-Called<bool> workspace_may_know_scope(ApiCalls& api, const std::string& slug,
-                                      const std::string& scope) {
-    // A warning isn't worth the whole history of many keys with wildcards.
+// What a workspace has ever had to do with a scope. A wildcard covers a mistyped scope too.
+enum class ScopeTrace : std::uint8_t { none, covered, named };
+
+Called<ScopeTrace> trace_of_scope(ApiCalls& api, const std::string& slug,
+                                  const std::string& scope) {
+    // A check of spelling isn't worth the whole history of many keys with wildcards.
     constexpr int pages_max = 10;
     int pages = 0;
-    bool may_know = false;
+    ScopeTrace trace = ScopeTrace::none;
     const auto take = [&](const std::vector<JsonValue>& items) {
         const auto names_it = [&](const JsonValue& one) { return text_at(one, "scope") == scope; };
-        may_know = ++pages == pages_max || std::ranges::any_of(items, names_it);
-        return may_know ? ListStep::stop : ListStep::go_on;
+        // The root key covers everything, but the administrators' scopes are fixed.
+        if (!items.empty() && slug != system_slug) trace = ScopeTrace::covered;
+        if (++pages == pages_max || std::ranges::any_of(items, names_it)) trace = ScopeTrace::named;
+        return trace == ScopeTrace::named ? ListStep::stop : ListStep::go_on;
     };
     const Parameters ever{{"workspace", slug},
                           {"scope", scope},
                           {"since", to_rfc3339(Timestamp{})},
                           {"includeInstants", "true"}};
     TRY(api.each_page("/v1/access", ever, take));
-    if (may_know) return true;
+    if (trace == ScopeTrace::named) return trace;
     // This comes last, because a caller may lack the right to it, and the ledger records a 403.
     const auto workspace = api.object_in(api.get("/v1/workspaces/" + url_encoded(slug)), {"slug"});
     const auto is_listed = [&](const JsonValue& entry) { return text_at(entry, "name") == scope; };
-    return workspace && std::ranges::any_of(items_at(*workspace, "scopes"), is_listed);
+    const bool lists_it =
+        workspace && std::ranges::any_of(items_at(*workspace, "scopes"), is_listed);
+    return lists_it ? ScopeTrace::named : trace;
 }
 
-// A mistyped scope gives an empty report, which reads as "nobody had access". The reports are
-// complete by now, so a server that can't answer only costs the warning. It is an error if
-// the one workspace has a list of scopes, which never had that scope.
+// A mistyped scope gives a report that reads as "nobody had access", so it is an error. Where any
+// scope is valid, one that only wildcards cover may be meant, and their rows are the true answer.
+// The reports are complete by now, so a server that can't answer only costs this check.
 Called<> check_report_scopes(ApiCalls& api, const ReportSource& source, ReportSink& sink) {
     if (source.scopes.empty()) return {};
     std::vector<std::string> slugs;
@@ -271,17 +276,22 @@ Called<> check_report_scopes(ApiCalls& api, const ReportSource& source, ReportSi
     if (source.workspace) slugs.push_back(*source.workspace);
     if (!source.workspace && !api.each_page("/v1/workspaces", {}, take)) return {};
     for (const std::string& scope : source.scopes) {
-        std::optional<CallFailure> refused;
-        const auto may_know = [&](const std::string& slug) {
-            const Called<bool> knows = workspace_may_know_scope(api, slug, scope);
-            if (knows || knows.error().status != 400) return !knows || *knows;
-            refused = knows.error();
-            return false;
-        };
-        if (scope.ends_with('*') || std::ranges::any_of(slugs, may_know)) continue;
-        if (refused && source.workspace) return *refused;
-        sink.say_left_out("no active key" + (source.workspace ? " of " + *source.workspace : "") +
-                          " has ever had the scope " + scope + " by name; check its spelling");
+        ScopeTrace best = scope.ends_with('*') ? ScopeTrace::named : ScopeTrace::none;
+        for (const std::string& slug : slugs) {
+            if (best == ScopeTrace::named) break;
+            const Called<ScopeTrace> trace = trace_of_scope(api, slug, scope);
+            if (trace)
+                best = std::max(best, *trace);
+            else if (trace.error().status != 400)  // a list of scopes that never had this one
+                best = ScopeTrace::named;
+            else if (source.workspace)
+                return trace.error();
+        }
+        const std::string doubt =
+            "no active key" + (source.workspace ? " of " + *source.workspace : "") +
+            " has ever had the scope " + scope + " by name; check its spelling";
+        if (best == ScopeTrace::none) return call_failure(doubt);
+        if (best == ScopeTrace::covered) sink.say_left_out(doubt);
     }
     return {};
 }
