@@ -64,7 +64,9 @@ asio::awaitable<void> FeedFollower::follow() {
             3 * feed_heartbeat_interval, &cancel_);
         HttpAnswer answer = co_await std::move(streaming);
         // Any other ledger refuses the token too, and that says nothing about the edge's group.
-        if (answer.status == 401 && reader_.is_loaded() && !is_over()) {
+        FeedFailure kind = FeedFailure::other;
+        if (answer.status == 401 && !is_over()) {
+            kind = FeedFailure::refused_token;
             const std::size_t refuser = cancel_.server;
             HttpCall request;
             request.target = "/checkpoint";
@@ -74,11 +76,12 @@ asio::awaitable<void> FeedFollower::follow() {
                 !open_checkpoint(note.body, keys_.verifiers(clock_.now()))) {
                 upstream_.leave_server_of(cancel_);
                 answer = failed_answer("the server refuses the token, but may have another ledger");
+                kind = reader_.is_loaded() ? FeedFailure::other : FeedFailure::other_ledger;
             }
         }
         if (is_over()) break;
         ++failures_;
-        report_failure(answer);
+        report_failure(answer, kind);
         if (reader_.is_half_loaded())
             stop_ = FeedStop{FeedStop::Kind::reload, "the snapshot is incomplete"};
         if (is_over()) break;
@@ -134,8 +137,7 @@ void FeedFollower::report_progress() {
     if (hooks_.reached) hooks_.reached(head());
 }
 
-void FeedFollower::report_failure(const HttpAnswer& answer) {
-    FeedFailure kind = answer.status == 401 ? FeedFailure::refused_token : FeedFailure::other;
+void FeedFollower::report_failure(const HttpAnswer& answer, FeedFailure kind) {
     std::string problem;
     if (stop_) {
         problem = stop_->reason;

@@ -22,7 +22,7 @@ class logger;
 
 namespace keyledger { inline namespace http {
 
-enum class FeedFailure : std::uint8_t { refused_token, wrong_key, other };
+enum class FeedFailure : std::uint8_t { refused_token, wrong_key, other_ledger, other };
 
 // They run on the upstream thread, and must not destroy the follower. Each may be empty.
 struct FeedHooks {
@@ -87,7 +87,7 @@ private:
     boost::asio::awaitable<void> follow();
     bool take(std::string_view bytes);
     void report_progress();
-    void report_failure(const HttpAnswer& answer);
+    void report_failure(const HttpAnswer& answer, FeedFailure kind);
     void give_up(const FeedStop& stop);
     bool is_over() const { return is_stopping_ || (stop_ && stop_->ends_tables()); }
     void interrupt();

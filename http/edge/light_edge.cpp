@@ -138,8 +138,8 @@ FeedHooks LightEdge::feed_hooks(bool replaces_run) {
         if (kind == FeedFailure::other) return;
         standing_.refusal = kind;
         ++standing_.refusals;
-        // A voter that lags may not know a new token yet, so every server gets its turn. Before
-        // the snapshot, the follower doesn't tell refusals of other ledgers apart.
+        if (kind != FeedFailure::other_ledger) standing_.met_voter = true;
+        // A voter that lags may not know a new token yet, so every server gets its turn.
         if (kind == FeedFailure::refused_token && feed_.reader().is_loaded() &&
             ++token_refusals_ > process_.settings.urls.size())
             standing_.is_shut_out = true;

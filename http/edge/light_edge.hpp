@@ -63,6 +63,7 @@ struct EdgeStanding {
     // How often the token or the verifier key was wrong, and which of them it was last.
     std::atomic<std::size_t> refusals{0};
     std::atomic<FeedFailure> refusal{FeedFailure::other};
+    std::atomic<bool> met_voter{false};  // its own ledger was among those that refused it
     // The voters are there, but refuse its token, as after its group was deleted. No revocation can
     // reach it any more, and that is no outage for `onStale` to bridge.
     std::atomic<bool> is_shut_out{false};

@@ -252,10 +252,11 @@ void RunningEdge::switch_runs(bool expects_lease) {
     give_back_memory();
 }
 
-// Only if no voter answers. One that refuses the token or has another key has answered.
+// Only if no voter answers. One that refuses the token or has another key has answered, but
+// a server of another ledger is no voter.
 void RunningEdge::start_from_disk() {
     run_and_wait(context_, [this] {
-        has_tried_disk_ = loading_->edge.standing().refusals == 0 &&
+        has_tried_disk_ = !loading_->edge.standing().met_voter &&
                           loading_->edge.feed().is_unanswered(settings_.upstream.urls.size());
     });
     if (!has_tried_disk_) return;
@@ -298,6 +299,11 @@ Result<void, Failure> RunningEdge::judge_refusals(Run& run) {
             "--upstream-key is not the key of the ledger at --upstream; compare it with "
             "GET /v1/ledger/key. If they are equal, a restore has undone a rotation: delete "
             "upstream.keys in the edge's data directory",
+            ExitCode::configuration};
+    if (!run.edge.standing().met_voter)
+        return Failure{
+            "a server at --upstream refuses the token, and shows no checkpoint that --upstream-key "
+            "has signed: it may have another ledger",
             ExitCode::configuration};
     return Failure{"the token in " + settings_.upstream.token_file +
                        " was refused: it must be the current token of an edge group, not an admin "
