@@ -65,11 +65,11 @@ class FilledLedger:
     Key `number` is opened by the token str(number).
     """
 
-    def __init__(self, directory, keys, arguments=(), revoked_every=REVOKED_EVERY):
+    def __init__(self, directory, keys, arguments=(), revoked_every=REVOKED_EVERY, maker=None):
         self.directory, self.keys, self.arguments = directory, keys, arguments
         self.program, self.root_token = BINARY, None
         began = time.monotonic()
-        with self._server(None, arguments) as server:
+        with Keyledger(directory, None, arguments, maker=maker) as server:
             self.root_token = server.root_token
             with Connection(server.port, server.root_token) as root:
                 make_workspace(root)
@@ -80,15 +80,12 @@ class FilledLedger:
             server.stop()
         say(f"keyledger: {keys:,} keys in {time.monotonic() - began:.0f} s")
 
-    def _server(self, cores, arguments):
-        return Keyledger(
-            self.directory, cores, arguments, root_token=self.root_token, program=self.program
-        )
-
     def start(self, cores: tuple[int, ...] = (SERVER_CORE,)) -> tuple[float, int]:
         """Starts it; returns the seconds until it is ready, and its resident bytes."""
         began = time.monotonic()
-        with self._server(cores, self.arguments) as server:
+        with Keyledger(
+            self.directory, cores, self.arguments, root_token=self.root_token, program=self.program
+        ) as server:
             seconds = time.monotonic() - began
             there = int(metrics(server.port)["keyledger_keys"])
             if there != self.keys + 1:  # and the root key

@@ -77,7 +77,8 @@ class Process:
 class Keyledger:
     """A throw-away ledger below `directory`, and the server on it. A context manager.
 
-    `root_token` is that of a ledger which is there already.
+    `root_token` is that of a ledger which is there already. `maker` is an older program that
+    must be able to open a new ledger too: it makes the ledger, which so gets its format.
     """
 
     def __init__(
@@ -90,9 +91,10 @@ class Keyledger:
         listen="127.0.0.1:0",
         program=BINARY,
         environment=None,
+        maker=None,
     ):
         self.directory, self.core, self.listen = directory, core, listen
-        self.program = program
+        self.program, self.maker = program, maker or program
         self.environment = clean_environment() | (environment or {})
         self.data = directory / "ledger"
         self.arguments, self.wrapper = list(arguments), list(wrapper)
@@ -106,7 +108,7 @@ class Keyledger:
 
     def _make_ledger(self):
         made = subprocess.run(
-            [str(self.program), "init", "--data", str(self.data)],
+            [str(self.maker), "init", "--data", str(self.data)],
             capture_output=True,
             text=True,
             timeout=START_SECONDS,
