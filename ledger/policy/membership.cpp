@@ -144,6 +144,10 @@ private:
     // Where customers exist, any other owner is probably mistyped, and nobody would be billed.
     bool must_be_customer(const WorkspaceDocument& workspace, const std::string& owner) const {
         if (workspace.require_customer) return *workspace.require_customer;
+        // Nobody has typed the owner of a key that comes back after a restore.
+        if (holds_alternative<ImportKeys>(given_.submission.command) &&
+            given_.submission.request_id.starts_with(repair_request_id))
+            return false;
         return !owner.empty() &&
                (!signed_up_.empty() || given_.state.has_customers_in(workspace.slug));
     }

@@ -10,6 +10,9 @@
 
 namespace keyledger { inline namespace ledger {
 
+// The request IDs of `keys compare` begin with this, which tells its changes from other people's.
+inline constexpr const char* repair_request_id = "keys-compare";
+
 // Holds the events of any command to that rule: it sets the account of each new or moved key, puts
 // the customers that `defaultPlan` creates in front, and refuses what would break the rule.
 Result<void> keep_membership(const Circumstances& given, std::vector<Draft>& events);

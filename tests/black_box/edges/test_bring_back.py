@@ -98,6 +98,18 @@ class BringBack(RestoreCase):
         self.compare(*BRING_BACK)
         self.assertEqual({self.code(key.token) for key in keys}, {"valid"})
 
+    def test_a_key_comes_back_although_the_first_customer_is_newer_than_it(self) -> None:
+        self.expect(self.root.patch(self.path, {"requireCustomer": None}))
+        self.back_up()
+        key = self.key(self.home, owner="early")
+        self.restore()
+        self.customer("late")
+        self.compare(*BRING_BACK)
+        self.assertEqual(self.code(key.token), "valid")
+        item = {"digest": f"sha256:{7:064x}", "name": "n", "environment": "live", "scopes": []}
+        typed = self.root.post(f"{self.path}/keys:import", {"items": [item | {"owner": "lat"}]})
+        self.assertEqual(typed.json["rule"], "customer_required")
+
     def test_tokens_return_with_their_terms_and_usage_however_often_it_runs(self) -> None:
         old = self.key(self.home, scopes=["a:*"])
         self.back_up()

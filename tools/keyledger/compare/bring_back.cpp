@@ -78,10 +78,6 @@ public:
             if (api_.line().value("workspace").value_or(lost.workspace) != lost.workspace) continue;
             if (!goes_on(id, update(id, lost, absent))) return done_;
         }
-        // A workspace may refuse an owner who isn't a customer once it has a customer.
-        std::ranges::stable_sort(absent, {}, [this](const KeyId& id) {
-            return copy_.tables.find_key(id)->state().settings.account.has_value();
-        });
         for (const KeyId& id : absent)
             if (!goes_on(to_text(id), create(state_there(id)))) break;
         api_.fail(counted(tokens_, "token", "tokens") + " brought back", ExitCode::success);

@@ -1,6 +1,7 @@
 #pragma once
 // Sends the requests that repeat the other copy's restrictions.
 
+#include "ledger/policy/membership.hpp"
 #include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/compare/differences.hpp"
 
@@ -9,9 +10,6 @@
 #include <vector>
 
 namespace keyledger { inline namespace tools {
-
-// The command's request IDs begin with this, which tells its rotations from other people's.
-inline constexpr const char* repair_request_id = "keys-compare";
 
 // The order of repairs. A workspace's new settings could forbid a change of its keys, and the
 // caller may lose its own access.
