@@ -199,6 +199,7 @@ add_library(tools_commands STATIC
     compare/bring_back.cpp
     compare/edge_copy.cpp
     compare/edge_reports.cpp
+    compare/lost_sign_on.cpp
     compare/lost_units.cpp
     compare/differences.cpp
     compare/key_difference.cpp

@@ -71,7 +71,11 @@ class History:
             "KEYLEDGER_TOKEN": self.server.root_token,
         }
         done = run_program(*arguments, environment=environment)
-        assert done.returncode == 0, done
+        # A newer copy that was renamed has replaced the signing key, which no restore repeats.
+        left = re.findall(r"before callers return:\n((?:  .*\n)+)", done.stdout)
+        assert all(line.endswith("LogKeyRotated") for line in "".join(left).splitlines()), done
+        is_undone = "--undo-restrictions" in arguments
+        assert done.returncode == (5 if left and not is_undone else 0), done
         return str(done.stdout)
 
     def new_path(self, name: str) -> pathlib.Path:

@@ -360,6 +360,11 @@ class InvitedAfterTheBackup(BlockCase):
         url = f"http://127.0.0.1:{restored.port}"
         found = self.many("keys", "compare", "--with", export, "--url", url)
         self.assertEqual([item for item in found if item["missing"]], [])
+        self.configure(
+            roles=[{"claims": {"groups": "s"}, "role": "auditor", "workspace": "system"}]
+        )
+        self.assert_blocked(sub="bound", email="bound@example.com", groups=["s"])
+        self.configure()
         for login in logins:
             with self.subTest(login):
                 self.login, self.email = login, f"{login}@example.com"

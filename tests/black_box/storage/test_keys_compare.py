@@ -79,15 +79,18 @@ class KeysCompare(MovedClockCase):
         self.root, self.anonymous = self.restored.client(self.token), self.restored.client()
 
     def assert_a_restore_repeats_the_same(self, backup: pathlib.Path) -> None:
-        """Beside the newer ledger, a restore leaves nothing for --revoke to do."""
+        """Beside the newer ledger, a restore does what --revoke can, and fails for the rest."""
         other = Server(self.arguments, environment=self.clock.environment)
         self.addCleanup(other.close)
         flags = ("--data", other.data, "--log-key", self.server.data / "log.key")
-        self.command("restore", "--from", backup, *flags)
+        done = run_program("restore", "--from", backup, *flags, environment=self.clock.environment)
         token, self.token = self.token, self.command("init", "--recover", *flags[:2]).stdout.strip()
         self.asked = other.start()
-        for item in self.compare().values():
+        found = self.compare().values()
+        for item in found:
             self.assertEqual(item["missing"], item["manual"], item)
+        is_left = any(item["manual"] for item in found)
+        self.assertEqual(done.returncode, CONFLICT if is_left else 0, done)
         other.stop()
         self.token = token
 

@@ -11,7 +11,7 @@ from harness.program import Child, Server, eventually, run_program
 from harness.receiver import ALLOW_LOOPBACK, Receiver
 from harness.restorable import recorded_losses
 
-from storage.backups import ERROR, USAGE, BackupCase
+from storage.backups import CONFLICT, ERROR, USAGE, BackupCase
 
 
 class NewerCopies(BackupCase):
@@ -102,6 +102,13 @@ class NewerCopies(BackupCase):
         self.restore(self.backup, data, "--log-key", self.log_key, "--with", export)
         self.assert_repeated(data)
 
+    def test_an_erasure_is_listed_as_lost_only_until_it_is_repeated(self) -> None:
+        for name, flags in (("without", ()), ("with", ("--with", self.later))):
+            done = self.restore(self.backup, self.place(name), "--log-key", self.log_key, *flags)
+            self.assertNotIn("is suspended", done.stderr)
+            listed = self.ask(self.serve(self.place(name)), "keys", "compare", "--with", self.later)
+            self.assertEqual("ValuesErased" in listed, not flags)
+
     def test_of_two_copies_the_newer_one_says_what_was_resumed(self) -> None:
         copies = ("--with", self.middle, "--with", self.later)
         self.restore(self.backup, self.place("data"), "--log-key", self.log_key, *copies)
@@ -176,6 +183,19 @@ class DamagedCopy(BackupCase):
         said = self.restore(backup, data, "--log-key", old / "log.key")
         self.assertRegex(said.stderr, "warning: restrictions and erasures in .* may be lost")
         self.assertEqual(self.code(key.token, client=self.serve(data).client()), "revoked")
+
+
+class Conflicts(BackupCase):
+    def test_a_restore_says_why_it_suspends_and_fails_for_what_it_leaves(self) -> None:
+        home, backup, data = self.workspace(requireCustomer=False), *map(self.place, "bd")
+        moved, sold = self.key(home, allowedIps=["192.0.2.1"]), self.key(home, owner="ada")
+        self.take(backup)
+        self.expect(self.root.patch(f"/v1/keys/{moved.id}", {"allowedIps": ["192.0.2.2"]}))
+        self.expect(self.root.patch(f"/v1/keys/{sold.id}", {"owner": "bob"}))
+        done = self.restore(backup, data, "--with", self.server.data, status=CONFLICT)
+        self.assertIn(f"{moved.id} is suspended, because no value of allowedIps", done.stderr)
+        self.assertIn(f"before callers return:\n  key {sold.id}: owner", done.stdout)
+        self.verified(data)
 
 
 class LeakedRootKey(BackupCase):

@@ -233,7 +233,23 @@ private:
             std::ranges::contains(found->repairs, RepairTurn::admin_key, &PlannedRepair::turn);
         has_ended_invitation_ |=
             std::ranges::contains(found->repairs, RepairTurn::invitation, &PlannedRepair::turn);
+        std::vector<Command> commands;
+        for (const PlannedRepair& planned : found->repairs)
+            commands.append_range(planned.repair.commands);
+        std::erase_if(found->repairs,
+                      [](const PlannedRepair& one) { return !one.repair.commands.empty(); });
         done_.is_complete &= repair_silently(api_, std::move(found->repairs));
+        for (Command& command : commands) {
+            has_narrowed_sign_on_ |= holds_alternative<SetIdentity>(command);
+            Submission submission;
+            submission.command = std::move(command);
+            submission.request_id = repair_request_id;
+            submission.reason = "already restricted in another copy of this ledger";
+            if (std::holds_alternative<Receipt>(commit(submission))) continue;
+            done_.is_complete = false;
+            say(line_, "the ledger refused to block a person or to narrow its identity document",
+                ExitCode::conflict);
+        }
         if (fault_) return Failure{*fault_};
         return {};
     }
@@ -243,7 +259,14 @@ private:
                                               "weren't the mistake"
                                             : "repeated these restrictions",
                                    restricted_);
-        done_.told += listed_under("can't repeat these changes, so do that yourself", manual_);
+        done_.told += listed_under(
+            "can't repeat these changes, so do that yourself before callers return", manual_);
+        if (!done_.is_complete || (!manual_.empty() && !undoes()))
+            done_.exit_code = ExitCode::conflict;
+        if (has_narrowed_sign_on_)
+            done_.told +=
+                "the identity document now admits only those whom both copies do; "
+                "`keyledger keys compare -o json` shows the newer one, if it differs\n";
         if (!done_.is_complete) done_.told += "the ledger refused some: see the errors above\n";
         if (has_ended_invitation_)
             done_.told +=
@@ -287,7 +310,8 @@ private:
     std::vector<OpenedCopy> opened_;
     std::vector<LostChanges> losses_;
     std::vector<std::string> restricted_, manual_;
-    bool has_restricted_admin_ = false, has_ended_invitation_ = false;
+    bool has_restricted_admin_ = false, has_ended_invitation_ = false,
+         has_narrowed_sign_on_ = false;
     std::optional<std::string> fault_;  // of the ledger's disk
     Repetition done_;
 };

@@ -37,6 +37,8 @@ struct Repetition {
     std::string told;  // for the user, in lines
     bool has_compared = false;
     bool is_complete = true;  // false: the ledger has refused a restriction, which was printed
+    // It is a conflict if `told` leaves a restriction to the operator.
+    ExitCode exit_code = ExitCode::success;
 };
 
 // With --undo-restrictions, it only lists the restrictions.

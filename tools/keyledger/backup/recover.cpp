@@ -107,7 +107,7 @@ std::string told_of_damage(SalvagedLedger& left, const std::string& damage,
 
 Result<std::string, Failure> recover_before_damage(const CommandLine& line, const std::string& data,
                                                    const std::string& origin,
-                                                   const LogBefore& before) {
+                                                   const LogBefore& before, ExitCode& exit_code) {
     if (const auto process = process_using(ledger_path(data)))
         return Failure{data + " is in use by process " + std::to_string(*process),
                        ExitCode::unavailable};
@@ -137,6 +137,7 @@ Result<std::string, Failure> recover_before_damage(const CommandLine& line, cons
             TRY(repeat_newer_copies(line, {left.log(), kept, std::move(keys)},
                                     {{.path = data, .name = "the damaged files"}}, {}));
         told += repeated.told;
+        exit_code = repeated.exit_code;
         return {};
     };
     std::optional<SignedNote> first;
@@ -198,7 +199,7 @@ Result<std::string, Failure> recover_alone(const CommandLine& line, const std::s
 }
 
 // Returns the text for standard output.
-Result<std::string, Failure> recover_as_asked(const CommandLine& line) {
+Result<std::string, Failure> recover_as_asked(const CommandLine& line, ExitCode& exit_code) {
     const bool is_key_lost = line.has("lost-log-key"),
                is_checkpoint_lost = line.has("lost-checkpoint");
     if (!line.has("force-new-cluster") && !line.has("before-damage") && !is_key_lost &&
@@ -217,7 +218,8 @@ Result<std::string, Failure> recover_as_asked(const CommandLine& line) {
     // What was cut short may have named it already.
     if (before.name == origin && !is_half_recovered(data))
         return Failure{"--origin must differ from the current name of the ledger", ExitCode::usage};
-    if (line.has("before-damage")) return recover_before_damage(line, data, origin, before);
+    if (line.has("before-damage"))
+        return recover_before_damage(line, data, origin, before, exit_code);
     if (line.has("force-new-cluster")) return recover_alone(line, data, origin, before);
     return is_key_lost ? recover_lost_key(line, data, origin, before)
                        : recover_lost_checkpoint(line, data, origin, before);
@@ -226,8 +228,11 @@ Result<std::string, Failure> recover_as_asked(const CommandLine& line) {
 }  // namespace
 
 ExitCode run_recover(const CommandLine& line) {
-    const auto told = recover_as_asked(line);
-    return told ? show(*told) : say(line, told.error());
+    ExitCode exit_code = ExitCode::success;
+    const auto told = recover_as_asked(line, exit_code);
+    if (!told) return say(line, told.error());
+    const ExitCode shown = show(*told);
+    return shown == ExitCode::success ? exit_code : shown;
 }
 
 }}  // namespace keyledger::tools

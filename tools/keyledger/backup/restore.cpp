@@ -61,6 +61,7 @@ public:
 
     MayFail run();
     std::string summary() const;
+    ExitCode exit_code() const { return repeated_.exit_code; }
     // Of the backup.
     const KnownCluster& cluster() const { return cluster_; }
 
@@ -413,7 +414,8 @@ ExitCode run_restore(const CommandLine& line) {
         return say(line, failure.what + (is_flawed ? fetched.advice : ""), failure.exit_code);
     }
     if (!line.has("trial")) warn_of_living_cluster(line, restoration.cluster());
-    return show(restoration.summary());
+    const ExitCode shown = show(restoration.summary());
+    return shown == ExitCode::success ? restoration.exit_code() : shown;
 }
 
 }}  // namespace keyledger::tools

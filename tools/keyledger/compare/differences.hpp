@@ -2,6 +2,7 @@
 // How a record differs from the other copy's, and what repeats the restrictions that it lacks.
 // These functions make no requests.
 
+#include "ledger/rules/command.hpp"
 #include "tools/keyledger/compare/lost_changes.hpp"
 
 #include <functional>
@@ -14,12 +15,14 @@ namespace keyledger { inline namespace tools {
 struct Repair {
     bool ends = false;  // the key is revoked, or the webhook or edge group removed
     JsonValue patch = json_object();
+    std::vector<Command> commands;  // instead of requests; only a restore can commit them
     // The rest is for keys.
     std::optional<JsonValue> scopes;
     JsonValue caps = json_object();  // the `overageCaps` to lower
     std::string owner;               // of those
     bool closes = false;             // an account
     bool suspends = false;
+    std::string conflict;  // the setting that causes the suspension, if the other copy has none
     std::vector<std::uint64_t> ended_versions;  // of older tokens
     bool keeps_older_token = false;
     std::optional<Timestamp> current_token_end;

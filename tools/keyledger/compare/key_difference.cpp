@@ -208,7 +208,7 @@ private:
         found_.lose(there.name, there);
         if (is_suspended()) return;
         found_.miss(there.name, there);
-        found_.repair.suspends = true;
+        if (!std::exchange(found_.repair.suspends, true)) found_.repair.conflict = there.name;
     }
 
     void compare_setting(Setting setting, const JsonValue& ours, const JsonValue& there) {

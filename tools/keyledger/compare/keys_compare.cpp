@@ -1,6 +1,8 @@
 #include "tools/keyledger/compare/keys_compare.hpp"
 
+#include "http/api/identity/identity_bodies.hpp"
 #include "http/text/wording.hpp"
+#include "http/wire/message.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/result.hpp"
 #include "ledger/rules/event.hpp"
@@ -12,6 +14,7 @@
 #include "tools/keyledger/compare/edge_copy.hpp"
 #include "tools/keyledger/compare/edge_reports.hpp"
 #include "tools/keyledger/compare/lost_changes.hpp"
+#include "tools/keyledger/compare/lost_sign_on.hpp"
 #include "tools/keyledger/compare/lost_units.hpp"
 #include "tools/keyledger/compare/other_copy.hpp"
 #include "tools/keyledger/compare/repairs.hpp"
@@ -190,7 +193,7 @@ public:
 
     // Instead of `run`, for a caller who may do everything and has no key. Shows nothing.
     Result<LostRestrictions, ExitCode> restrictions() {
-        is_shown_ = false;
+        is_restore_ = true;
         now_ = system_clock().now();
         compare_all();
         if (failed_) return *failed_;
@@ -272,6 +275,8 @@ private:
         JsonValue key = is_new ? JsonValue{} : fetch("/v1/keys/", id);
         const bool is_here = key.kind != JsonKind::null;
         Difference difference;
+        if (is_restore_ && lost.workspace == system_slug && !has_subject(key))
+            block_subject(id, with_lost_changes(key, lost), lost);
         if (!is_here && lost_.is_exact && is_invited(with_lost_changes({}, lost)))
             return compare_invitation(id, lost);
         if (is_here) {
@@ -310,30 +315,52 @@ private:
                key, lost, std::move(difference));
     }
 
+    // No request can block somebody whom the ledger doesn't know, except by their address.
+    void block_subject(const std::string& id, const JsonValue& person, const LostKey& lost) {
+        const JsonValue& subject = value_at(person, "metadata");
+        if (text_at(person, "origin") != "person" || !has_subject(person)) return;
+        if (!lost.revoked && lost.suspended != true) return;
+        const std::string address = text_at(person, "owner");
+        for (const JsonValue& other : people_with(address))
+            if (keeps_out(other) && value_at(other, "metadata") == subject) return;
+        Difference difference;
+        difference.miss("blocked", json_truth(true));
+        difference.repair.commands = block_of_person(person, is_free(address) ? address : "", now_);
+        report({"person", id, lost.workspace}, person, lost, std::move(difference));
+    }
+
+    // Whether all people with the address will have ended after the repairs.
+    bool is_free(const std::string& address) {
+        return std::ranges::all_of(people_with(address), [&](const JsonValue& person) {
+            const auto there = lost_.keys.find(text_at(person, "id"));
+            return text_at(person, "status") == "revoked" ||
+                   time_at(person, "expiresAt").value_or(Timestamp::max()) <= now_ ||
+                   (there != lost_.keys.end() && there->second.revoked);
+        });
+    }
+
     // Open, taken or ended, an invitation keeps its person from stronger roles. One that has
     // expired from the start does only that, and gives no access.
     void compare_invitation(const std::string& id, const LostKey& lost) {
         const JsonValue key = with_lost_changes({}, lost);
         const std::string address = text_at(key, "owner");
-        const bool blocks = lost.suspended == true || (lost.revoked && has_subject(key));
+        bool blocks = lost.suspended == true || (lost.revoked && has_subject(key));
         std::string bound = text_at(value_at(key, "resource"), "id");
-        // If its workspace is lost too, any other one holds the same roles back.
-        if (!bound.empty() && fetch("/v1/workspaces/", bound).kind == JsonKind::null)
-            bound = system_slug;
-        bool is_repeated = false, is_address_free = true;
+        // If its workspace is lost too, every role here gives more, as if it were a block.
+        const bool lacks_workspace =
+            !bound.empty() && fetch("/v1/workspaces/", bound).kind == JsonKind::null;
+        if (lacks_workspace) bound = system_slug;
+        blocks |= lacks_workspace;
+        bool is_repeated = false;
         for (const JsonValue& person : people_with(address)) {
             is_repeated |= is_invited(person) && number_at(person, "seq") >= lost_.shared_until &&
                            (blocks ? keeps_out(person)
                                    : value_at(person, "scopes") == value_at(key, "scopes") &&
                                          text_at(value_at(person, "resource"), "id") == bound);
-            const auto there = lost_.keys.find(text_at(person, "id"));
-            is_address_free &= text_at(person, "status") == "revoked" ||
-                               time_at(person, "expiresAt").value_or(Timestamp::max()) <= now_ ||
-                               (there != lost_.keys.end() && there->second.revoked);
         }
         Difference difference;
         difference.lose("created", key);
-        if (!is_repeated && is_address_free && address.contains('@') &&
+        if (!is_repeated && is_free(address) && address.contains('@') &&
             !items_at(key, "scopes").empty()) {
             difference.miss("invited", json_truth(true));
             if (blocks) difference.miss("suspended", json_truth(true));
@@ -343,7 +370,7 @@ private:
             if (!bound.empty()) add_member(body, "workspace", json_text(bound));
             add_member(body, "expiresAt", json_time(now_ - std::chrono::minutes(1)));
             difference.repair.suspends = blocks;
-        } else if (!is_repeated && (!blocks || could_sign_in(key))) {
+        } else if (!is_repeated && (!blocks || lacks_workspace || could_sign_in(key))) {
             difference.leave(blocks ? "blocked" : "invited", json_truth(true));
         }
         report({"key", id, lost.workspace, RepairTurn::invitation}, key, lost,
@@ -507,11 +534,12 @@ private:
 
     // Unlike a key, a person whom this ledger doesn't know gets in: a sign-in creates them again.
     bool could_sign_in(const JsonValue& key) {
+        if (is_restore_ && has_subject(key)) return false;  // see block_subject
         return text_at(key, "origin") == "person" &&
                std::ranges::none_of(people_with(text_at(key, "owner")), keeps_out);
     }
 
-    // The first matching role wins, so no rule can merge two documents into a narrower one.
+    // A running server's document is left to the caller, whom a narrower one could lock out.
     void compare_identity(const LostRecord& lost) {
         JsonValue here;
         const auto take = [&](const JsonValue& event) -> std::optional<ExitCode> {
@@ -522,10 +550,30 @@ private:
         if (read != ExitCode::success) failed_ = read;
         Difference difference;
         if (here.kind == JsonKind::null) difference.lose("created", lost.after);
-        for (const JsonValue& ours : here.items)
-            if (const JsonValue& theirs = value_at(lost.after, ours.name); theirs != ours)
-                difference.leave(ours.name, theirs);
+        if (!is_restore_ || !narrow_identity(here, lost.after, difference))
+            for (const JsonValue& ours : here.items)
+                if (const JsonValue& theirs = value_at(lost.after, ours.name); theirs != ours)
+                    difference.leave(ours.name, theirs);
         report({"identity", "document", lost.workspace}, {}, lost, std::move(difference));
+    }
+
+    // False if either document isn't understood.
+    bool narrow_identity(const JsonValue& here, const JsonValue& there, Difference& difference) {
+        const auto parse = [](const JsonValue& json) {
+            const std::string text = to_json(json) + std::string(body_slack, '\0');
+            return parse_identity(std::string_view(text).substr(0, text.size() - body_slack));
+        };
+        const auto ours = parse(here), theirs = parse(there);
+        if (!ours || !theirs) return false;
+        const IdentityDocument both =
+            narrower_identity(ours->document, theirs->document, [this](const std::string& slug) {
+                return fetch("/v1/workspaces/", slug).kind != JsonKind::null;
+            });
+        if (both.sso != ours->document.sso) difference.miss("sso", value_at(there, "sso"));
+        if (both.issuers != ours->document.issuers)
+            difference.miss("issuers", value_at(there, "issuers"));
+        difference.repair.commands.emplace_back(SetIdentity{both});
+        return true;
     }
 
     void compare_workspace(const std::string& slug, const LostRecord& lost) {
@@ -607,6 +655,9 @@ private:
     void list_event(const LostEvent& event) {
         // The ledger moves again when a change needs it.
         if (event.type == FormatRaised::event_kind.name) return;
+        if (event.type == ValuesErased::event_kind.name && event.is_understood && lost_.is_exact &&
+            !is_restore_ && is_erased_here(event.after))
+            return;
         Difference difference;
         if (!event.is_understood) ++unknown_;
         if (!event.is_understood || is_signed_by_replaced_key(event))
@@ -615,6 +666,29 @@ private:
             difference.lose(event.type, event.after);
         report({"event", std::to_string(event.seq), event.workspace}, {}, event,
                std::move(difference));
+    }
+
+    // Whether this ledger has repeated an erasure, as far as it has the erased events.
+    bool is_erased_here(const JsonValue& erasure) {
+        const auto parts_of = [this](const JsonValue& data) {
+            std::set<std::string> parts;
+            for (const JsonValue& key : items_at(data, "keys"))
+                if (number_at(key, "from") < lost_.shared_until)
+                    parts.insert(text_at(key, "keyId") + ' ' + value_at(key, "from").text);
+            for (const JsonValue& value : items_at(data, "values"))
+                if (number_at(value, "seq") < lost_.shared_until) parts.insert(to_json(value));
+            return parts;
+        };
+        const auto take = [&](const JsonValue& event) -> std::optional<ExitCode> {
+            erased_->merge(parts_of(value_at(event, "data")));
+            return {};
+        };
+        if (!erased_) {
+            erased_.emplace();
+            const ExitCode read = api_.each_item("/v1/events", {{"type", "ValuesErased"}}, take);
+            if (read != ExitCode::success) failed_ = read;
+        }
+        return std::ranges::includes(*erased_, parts_of(erasure));
     }
 
     // The signing key may have been replaced because it had leaked.
@@ -645,7 +719,7 @@ private:
         add_member(item, "manual", json_array(difference.manual));
         add_member(item, "lost", json_array(difference.lost));
         add_member(item, "there", std::move(difference.there));
-        if (is_shown_) found_.push_back(std::move(item));
+        if (!is_restore_) found_.push_back(std::move(item));
         if (found_.size() == differences_shown_at_once) show_found();
         other_losses_ += difference.lost.size();
         if (!difference.manual.empty()) wider_.insert(subject.id);
@@ -743,8 +817,9 @@ private:
     std::map<std::string, InBothCopies> fetched_;                          // by path
     std::vector<JsonValue> found_;                                         // not shown yet
     std::optional<std::map<std::string, std::vector<JsonValue>>> people_;  // by address
+    std::optional<std::set<std::string>> erased_;                          // see is_erased_here
     std::vector<PlannedRepair> repairs_;
-    bool is_shown_ = true;
+    bool is_restore_ = false;
     std::vector<std::string> repairable_, manual_, unbillable_, awaited_edges_;
     std::set<std::string> wider_;  // the IDs of the records in `manual_`
     UnitsByPayer units_;

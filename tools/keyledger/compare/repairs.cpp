@@ -101,7 +101,12 @@ private:
         if (repair.scopes)
             suspends |= send("PUT", path + "/scopes", body_with("scopes", *repair.scopes)) == 400;
         if (suspends && send("POST", path + ":suspend") == 200) {
-            api_.fail(planned.id + " is suspended", ExitCode::success);
+            if (!repair.suspends || !repair.conflict.empty())
+                api_.fail(planned.id + " is suspended, because " +
+                              (repair.suspends ? "no value of " + repair.conflict +
+                                                     " allows only what both copies do"
+                                               : "the ledger refused the other copy's restriction"),
+                          ExitCode::success);
             made_up_for_ += failures_ - failures_before;
         }
         if (!repair.ended_versions.empty()) end_older_tokens(path, repair);
