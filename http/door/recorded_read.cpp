@@ -16,40 +16,14 @@ constexpr std::size_t read_filter_bytes_max = 1000;
 constexpr std::array<std::string_view, 9> left_out{"from", "limit", "cursor", "since",    "until",
                                                    "asOf", "at",    "key",    "workspace"};
 // A filter can never be erased, so the values of all other parameters are hidden, also of new ones.
-constexpr auto impersonal = std::to_array<std::string_view>({"account",
-                                                             "actor",
-                                                             "checks",
-                                                             "counts",
-                                                             "covers",
-                                                             "environment",
-                                                             "expiresBefore",
-                                                             "follow",
-                                                             "forged",
-                                                             "format",
-                                                             "order",
-                                                             "origin",
-                                                             "personal",
-                                                             "progress",
-                                                             "proof",
-                                                             "resource",
-                                                             "rotatedBefore",
-                                                             "scope",
-                                                             "scopes",
-                                                             "secret",
-                                                             "sessions",
-                                                             "status",
-                                                             "type",
-                                                             "unusedSince",
-                                                             "uses",
-                                                             "fullAccess",
-                                                             "hasAccount",
-                                                             "neverExpires",
-                                                             "overLifetime",
-                                                             "refused",
-                                                             "denied",
-                                                             "useUnknownSince",
-                                                             "ageUnknownSince",
-                                                             "countOnly"});
+// clang-format off
+constexpr auto impersonal = std::to_array<std::string_view>(
+    {"account", "actor", "checks", "counts", "covers", "environment", "expiresBefore", "follow",
+     "forged", "format", "order", "origin", "personal", "progress", "proof", "resource",
+     "rotatedBefore", "scope", "scopes", "secret", "sessions", "status", "type", "unusedSince",
+     "uses", "fullAccess", "hasAccount", "neverExpires", "overLifetime", "refused", "denied",
+     "useUnknownSince", "ageUnknownSince", "countOnly"});
+// clang-format on
 
 // So many letters, digits and underscores in a row may be a credential in the wrong place: an event
 // keeps what it says for ever. An id of a key has 30.

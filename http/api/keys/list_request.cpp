@@ -102,39 +102,14 @@ void read_list_position(QueryReader& query, ListRequest& request) {
 }  // namespace
 
 QueryReader list_query(std::string_view query) {
-    return {query,
-            {"limit",
-             "cursor",
-             "asOf",
-             "order",
-             "health",
-             "counts",
-             "status",
-             "environment",
-             "owner",
-             "scope",
-             "q",
-             "unusedSince",
-             "overLifetime",
-             "expiresBefore",
-             "rotatedBefore",
-             "sessions",
-             "account",
-             "forged",
-             "oldHash",
-             "plan",
-             "hasAccount",
-             "neverExpires",
-             "fullAccess",
-             "ids",
-             "usedSince",
-             "quotaUsed",
-             "refused",
-             "revokedTried",
-             "oldSecretInUse",
-             "useUnknownSince",
-             "ageUnknownSince",
-             "countOnly"}};
+    // clang-format off
+    return {query, {"limit", "cursor", "asOf", "order", "health", "counts", "countOnly", "status",
+                    "environment", "owner", "scope", "q", "unusedSince", "overLifetime",
+                    "expiresBefore", "rotatedBefore", "sessions", "account", "forged", "oldHash",
+                    "plan", "hasAccount", "neverExpires", "fullAccess", "ids", "usedSince",
+                    "quotaUsed", "refused", "revokedTried", "oldSecretInUse", "useUnknownSince",
+                    "ageUnknownSince"}};
+    // clang-format on
 }
 
 ListRequest read_list_request(QueryReader& query, Listed listed, const Authority* customer,

@@ -503,6 +503,7 @@ export type KeyNamedLimits = {
 };
 export type KeyPage = {
   items: Key[];
+  count?: number;
   counts?: ListCounts;
   nextCursor: NextCursor;
 };
@@ -726,21 +727,21 @@ export type Problem = {
     | "review_not_signed" | "review_too_large" | "too_many_reviews" | "not_in_review"
     | "person_required" | "own_request" | "rules_widened" | "too_many_edges" | "edge_not_found"
     | "edge_not_silent" | "edge_too_old" | "edge_run_ended" | "edge_refused" | "free_environment"
-    | "is_identity" | "person_exists" | "not_a_workload" | "not_an_admin_key" | "unknown_issuer"
-    | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked" | "workload_blocked"
-    | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger" | "caller_descends"
-    | "ends_caller" | "not_an_administrator" | "webhook_name_taken" | "plan_not_found"
-    | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan" | "unknown_meter"
-    | "meter_in_use" | "name_reserved" | "too_many_limits" | "wrong_limit_kind" | "limit_incomplete"
-    | "limit_never_applies" | "overage_misplaced" | "cap_too_high" | "plan_for_customers"
-    | "plan_has_keys" | "plan_is_default" | "customer_not_found" | "customer_required"
-    | "customer_exists" | "customer_mismatch" | "customer_differs" | "owner_fixed"
-    | "account_closed" | "not_an_account" | "several_accounts" | "account_shared" | "limits_differ"
-    | "limits_separate" | "keys_expire" | "too_many_webhooks" | "unknown_account" | "is_account"
-    | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits" | "expiry_too_late"
-    | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session" | "owner_suspended"
-    | "owner_expired" | "too_many_new_keys" | "adoption_required" | "receipt_expired"
-    | "check_not_recorded" | "has_warnings";
+    | "grace_unfinished" | "is_identity" | "person_exists" | "not_a_workload" | "not_an_admin_key"
+    | "unknown_issuer" | "audience_reserved" | "no_role" | "groups_overage" | "person_blocked"
+    | "workload_blocked" | "claim_mismatch" | "too_many_exchanges" | "blocked_by_stronger"
+    | "caller_descends" | "ends_caller" | "not_an_administrator" | "webhook_name_taken"
+    | "plan_not_found" | "plan_exists" | "plan_in_use" | "too_many_plans" | "unknown_plan"
+    | "unknown_meter" | "meter_in_use" | "name_reserved" | "too_many_limits" | "wrong_limit_kind"
+    | "limit_incomplete" | "limit_never_applies" | "overage_misplaced" | "cap_too_high"
+    | "plan_for_customers" | "plan_has_keys" | "plan_is_default" | "customer_not_found"
+    | "customer_required" | "customer_exists" | "customer_mismatch" | "customer_differs"
+    | "owner_fixed" | "account_closed" | "not_an_account" | "several_accounts" | "account_shared"
+    | "limits_differ" | "limits_separate" | "keys_expire" | "too_many_webhooks" | "unknown_account"
+    | "is_account" | "no_quota" | "meter_without_quota" | "too_many_credits" | "no_credits"
+    | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
+    | "owner_suspended" | "owner_expired" | "too_many_new_keys" | "adoption_required"
+    | "receipt_expired" | "check_not_recorded" | "has_warnings";
   warnings?: {
     code: string;
     arguments: string[];
