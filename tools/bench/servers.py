@@ -250,9 +250,7 @@ class Bare:
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         command = [self.PROGRAM, str(self.port), *self.synced]
-        self.process = listening(
-            pinned(self.core, command), self.directory / "bare.log", self.port
-        )
+        self.process = listening(pinned(self.core, command), self.directory / "bare.log", self.port)
         return self
 
     def __exit__(self, *_):

@@ -114,7 +114,15 @@ identity: {{url: 'http://127.0.0.1:1', sso: }}
         for name in ("${A}", "$NAME", "$(cat a)", "{{ .Values.a }}", "%NAME%", "<NAME>"):
             self.assertIn("name: warning", self.apply(self.plan(f"name: '{name}'")))
         self.assertNotIn("warning", self.apply(self.plan("name: $5 {a} 10%")))
+
+    def test_a_variable_in_the_settings_or_as_a_pepper_is_refused(self):
         settings = self.file('data = "${STATE}/ledger"\n', "k.toml")
-        self.assertIn(
-            "k.toml:1:8: warning", run_program("config", "check", "--config", settings).stderr
-        )
+        checked = run_program("config", "check", "--config", settings)
+        self.assertEqual(checked.returncode, 78)
+        self.assertIn("k.toml:1:8: has a variable that was not expanded", checked.stderr)
+        data = "--data", self.folder / "ledger"
+        self.assertEqual(run_program("init", *data, "--origin", "$HOST").returncode, 78)
+        self.assertEqual(run_program("init", *data).returncode, 0)
+        pepper = "--import-pepper-file", self.file("${PEPPER}\n", "pepper")
+        served = run_program("serve", *data, "--listen", "127.0.0.1:0", *pepper)
+        self.assertIn("variable that was not expanded", served.stderr)

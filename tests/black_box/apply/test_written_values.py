@@ -140,6 +140,20 @@ class WrittenValues(ApplyCase):
                 self.assertIn(cause, self.by_import([{field: text}], status=ERROR))
         self.assertEqual(self.named("keys"), {})
 
+    def test_apply_takes_minutes_that_look_like_months_only_if_they_change_nothing(self):
+        for field in ("quota: 9/6m", "quota: {limit: 9, window: 6m}"):
+            self.assertIn("m means minutes", self.by_apply([field], status=USAGE))
+        self.by_apply(["quota: 9/360s", "rateLimit: 9/6m"])
+        self.by_apply(["quota: 9/6m"])
+        shop = self.shop | {"maxKeyLifetime": "6m"}
+        self.refused({"workspaces": [shop]}, "maxKeyLifetime: The unit m")
+        self.apply({"workspaces": [shop | {"maxKeyLifetime": "360s"}]})
+        export = self.cli("apply", "--export").stdout
+        self.assertRegex(export, "(?s)maxKeyLifetime: 360s.*window: 360s")
+        before = self.changes()
+        self.assertNotIn("minutes", self.apply(export))
+        self.assertEqual(self.changes(), before)
+
     def test_zero_and_minus_one_lift_nothing_else(self):
         for row in ({"rateLimit": "0/1m"}, {"remaining": -1}, {"revoked_by": 0}, {"segment": 0}):
             self.assertIn(f"column {next(iter(row))}", self.by_import([row], status=ERROR))

@@ -10,6 +10,7 @@ from harness.cluster_cases import ClusterCase
 from harness.identity_provider import SERVE_FLAGS, FakeProvider, session_of
 from harness.moved_clock import HOUR
 from harness.program import eventually
+from harness.terminal import ERROR
 from retention.aged_ledger import BUNDLE, import_keys, is_removed
 from retention.erased_data import finished
 from retention.pruned_case import PrunedCase
@@ -108,7 +109,9 @@ class ClockSetBack(SetBackCase):
         self.clock.move(HOUR + 1)
         asked = ("audit", "report", "access", "--workspace", home, "--scope")
         self.assertNotIn("spelling", self.cli(*asked, "brief:read").stderr)
-        self.assertIn("spelling", self.cli(*asked, "brief:raed").stderr)
+        self.assertIn("spelling", self.cli(*asked, "brief:raed", status=ERROR).stderr)
+        everywhere = self.cli("audit", "report", "access", "--scope", "brief:raed", status=ERROR)
+        self.assertIn("spelling", everywhere.stderr)
 
     def test_a_limit_that_was_wider_for_no_time_adds_a_row(self):
         narrow, wide = {"agent": ["a:read"]}, {"agent": ["a:read", "b:write"]}

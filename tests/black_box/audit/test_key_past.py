@@ -165,6 +165,14 @@ class Migrated(PastCase):
         unknown, dormant = self.rows("dormant", "--as-of", seq)
         self.assertEqual((unknown, list(dormant)), (2, ["idle", "never"]))
 
+    def test_the_server_lists_or_counts_the_keys_whose_past_is_unknown(self) -> None:
+        self.assertEqual(self.names("useUnknownSince=-90d"), ["untracked", "unknown"])
+        self.assertEqual(self.names("ageUnknownSince=-90d"), ["unknown"])
+        query = f"{self.keys}?useUnknownSince=-90d&countOnly=true&limit=1"
+        page = self.expect(self.root.get(query))
+        self.assertEqual(page, {"items": [], "count": 2, "nextCursor": None})
+        self.problem(self.root.get(query + "&counts=true"), 400)
+
     def test_an_export_proves_the_rows_and_the_count(self) -> None:
         folder, tables = self.save("all"), self.save("all", "-o", "csv")
         source = self.source()
@@ -191,6 +199,11 @@ class Migrated(PastCase):
 
 
 class FromFile(PastCase):
+    def test_a_use_before_the_creation_stays_unknown_with_a_notice(self) -> None:
+        said = self.import_file([(400, 100), (100, 400)])
+        self.assertIn("a use before the key's creation in line 3", said)
+        self.assertEqual(self.names("useUnknownSince=-90d"), ["key 1"])
+
     def test_reports_list_and_prove_the_idle_and_old_among_two_thousand_keys(self) -> None:
         self.import_file(
             (400 if number < 708 else 200, 100 if number < 1404 else 1) for number in range(2000)

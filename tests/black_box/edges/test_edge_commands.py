@@ -64,7 +64,10 @@ class Commands(CommandCase):
         self.assertEqual(self.one(*change)["disclose"], [])
         self.assertRegex(self.cli("edge-groups", "list", "-o", "table").stdout, r"eg_\w+ +eu +0 ")
 
-        token = self.cli("edge-groups", "rotate", "eu", "--quiet").stdout.strip()
+        rotate = "edge-groups", "rotate", "eu", "--quiet"
+        self.cli(*rotate)
+        self.assertIn("--end", self.cli(*rotate, status=CONFLICT).stderr)
+        token = self.cli(*rotate, "--end", "current").stdout.strip()
         self.assertNotEqual(token, made["token"])
         key = self.cli("edges", "key").stdout.strip()
         self.edge(Group(made["id"], "eu", token, key)).stop()

@@ -42,12 +42,13 @@ class ProcessCase(EdgeCase):
 
 class Process(ProcessCase):
     def test_a_wrong_token_or_key_ends_the_start(self):
-        group = self.group(self.workspace())
+        group, other = self.group(self.workspace()), self.other_voter()[1]
         for changed, message in (
             ({"token": self.server.root_token}, "not an admin key"),
             ({"token": "outdated"}, "401: check that upstream_token_file"),
             ({"token": "token: " + group.token}, "and nothing else"),
-            ({"key": self.other_voter()[1].key}, "--upstream-key is not the key of the ledger"),
+            ({"key": other.key}, "--upstream-key is not the key of the ledger"),
+            ({"key": other.key, "token": other.token}, "may have another ledger"),
             ({"key": "nonsense"}, "must be a verifier key"),
         ):
             with self.subTest(message):

@@ -133,6 +133,18 @@ class LeakCase(GroupCase):
         return self.expect(self.root.post(f"{GROUPS}/{group.id}:rotate", {}))["token"]
 
 
+class SecondRotation(LeakCase):
+    def test_it_ends_no_token_in_its_grace_period_unless_told_which(self):
+        group = self.group(self.home)
+        path, tokens = f"{GROUPS}/{group.id}:rotate", [group.token, self.rotate(group)]
+        self.assertEqual(self.problem(self.root.post(path, {}), 409)["rule"], "grace_unfinished")
+        self.assertEqual(list(map(self.is_accepted, tokens)), [True, True])
+        tokens.append(self.expect(self.root.post(path, {"end": "current"}))["token"])
+        self.assertEqual(list(map(self.is_accepted, tokens)), [True, False, True])
+        tokens.append(self.expect(self.root.post(path, {"grace": "0s"}))["token"])
+        self.assertEqual(list(map(self.is_accepted, tokens)), [False, False, False, True])
+
+
 class Leaks(LeakCase):
     def test_a_replaced_token_ends_alone_and_a_holder_can_end_the_current_one(self):
         group = self.group(self.home)
@@ -211,16 +223,17 @@ class OverTime(GroupCase, BackupCase, MovedClockCase):
     def test_a_replaced_token_works_until_its_grace_period_ends(self):
         group = self.group(self.home)
 
-        def rotate(grace):
-            answer = self.root.post(f"{GROUPS}/{group.id}:rotate", {"grace": grace})
+        def rotate(grace, **more):
+            answer = self.root.post(f"{GROUPS}/{group.id}:rotate", {"grace": grace} | more)
             return self.expect(answer)["token"]
 
         tokens = [group.token, rotate("0s")]
         self.assertEqual(list(map(self.is_accepted, tokens)), [False, True])
-        tokens += [rotate("1h"), rotate("1h")]
+        tokens += [rotate("1h"), rotate("1h", end="older")]
         self.assertEqual(list(map(self.is_accepted, tokens)), [False, False, True, True])
         self.clock.move(HOUR + 1)
         self.assertEqual(list(map(self.is_accepted, tokens)), [False, False, False, True])
+        rotate("1h")
 
     def test_the_progress_of_an_edge_outlives_its_reports(self):
         key, group = self.key(self.home), self.group(self.home)

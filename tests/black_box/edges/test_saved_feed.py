@@ -10,7 +10,7 @@ from harness.budget import budget
 from harness.cases import rfc3339, wait_past
 from harness.light_edge import short_leases
 from harness.moved_clock import clock_off_by
-from harness.program import eventually, run_program
+from harness.program import Server, eventually, run_program
 from retention.erased_data import PATH, finished
 
 from edges.reports import OFTEN, ReportCase, spooled
@@ -78,6 +78,20 @@ class TheFile(SavedFeedCase):
         with self.outage():
             edge.crash()
             self.assertEqual(self.code_at(edge), "revoked")
+
+    def test_only_a_refusal_by_its_own_ledger_keeps_an_edge_from_its_file(self):
+        edge, other = self.far_edge().start(), Server()
+        self.addCleanup(other.close)
+        other.init()
+        edge.kill()
+        self.wire.upstream = other.start()
+        edge.start()
+        self.assertEqual(self.code_at(edge), "valid")
+        edge.kill()
+        self.wire.upstream = self.server
+        self.expect(self.root.post(f"/v1/edge-groups/{self.shop.id}:rotate", {"grace": "0s"}))
+        refused = run_program(*edge.command("127.0.0.1:0"))
+        self.assertEqual((refused.returncode, refused.stdout), (78, ""), refused.stderr)
 
     def test_a_damaged_or_foreign_file_is_refused(self):
         edge = self.far_edge().start()

@@ -383,6 +383,20 @@ class Migrating(TerminalCase):
         self.assertEqual([key["owner"] for key in self.keys()], ["c0", "c1", "c1"])
         self.has(self.keys()[1], expiresAt="2020-01-01T00:01:00.000Z")
 
+    def test_a_list_of_pages_must_have_its_last_one(self):
+        def page(token, **members):
+            return json.dumps({"data": [{"hash": sha256(token)}]} | members)
+
+        for members in (
+            {"object": "list", "has_more": True},
+            {"nextCursor": "x"},
+            {"meta": {"requestId": "r"}, "pagination": {"cursor": "x", "hasMore": True}},
+        ):
+            self.stops(page(self.a, **members), "append the other pages")
+        last = page(self.b, has_more=False, next_cursor="y")
+        self.move(page(self.a, has_more=True) + "\n" + last, *SCOPES)
+        self.assertEqual([self.code(self.a), self.code(self.b)], ["valid", "valid"])
+
     def test_sanctum(self):
         user = {"tokenable_type": r"App\Models\User", "tokenable_id": 7, "abilities": ["edit"]}
         admin = {"tokenable_type": r"App\Models\Admin", "tokenable_id": 7, "abilities": []}
