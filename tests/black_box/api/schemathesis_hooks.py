@@ -77,6 +77,8 @@ def pin_list(query):
     is_sorted = query.get("order", "oldest") not in ("oldest", "newest")
     if is_sorted:
         query.pop("cursor", None)
+    if is_sorted or "counts" in query:
+        query.pop("countOnly", None)
     if is_sorted or ONLY_NOW & set(query):
         query.pop("asOf", None)
 

@@ -112,6 +112,7 @@ class ClockSetBack(SetBackCase):
         self.assertIn("spelling", self.cli(*asked, "brief:raed", status=ERROR).stderr)
         everywhere = self.cli("audit", "report", "access", "--scope", "brief:raed", status=ERROR)
         self.assertIn("spelling", everywhere.stderr)
+        self.cli("audit", "report", "access", "--scope", "keys:check")
 
     def test_a_limit_that_was_wider_for_no_time_adds_a_row(self):
         narrow, wide = {"agent": ["a:read"]}, {"agent": ["a:read", "b:write"]}

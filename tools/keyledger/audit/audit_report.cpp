@@ -1,6 +1,7 @@
 // `keyledger audit report`: which reports, of what, and where to.
 
 #include "http/reports/run_report.hpp"
+#include "http/text/plain_words.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/moment.hpp"
@@ -240,12 +241,14 @@ Called<ScopeTrace> trace_of_scope(ApiCalls& api, const std::string& slug,
                                   const std::string& scope) {
     // A check of spelling isn't worth the whole history of many keys with wildcards.
     constexpr int pages_max = 10;
+    // The root key covers everything, but administrators have only these unlisted scopes.
+    const bool may_be_unlisted =
+        slug != system_slug || is_one_of(" keys:check portal:write reviews:write ", scope);
     int pages = 0;
     ScopeTrace trace = ScopeTrace::none;
     const auto take = [&](const std::vector<JsonValue>& items) {
         const auto names_it = [&](const JsonValue& one) { return text_at(one, "scope") == scope; };
-        // The root key covers everything, but the administrators' scopes are fixed.
-        if (!items.empty() && slug != system_slug) trace = ScopeTrace::covered;
+        if (!items.empty() && may_be_unlisted) trace = ScopeTrace::covered;
         if (++pages == pages_max || std::ranges::any_of(items, names_it)) trace = ScopeTrace::named;
         return trace == ScopeTrace::named ? ListStep::stop : ListStep::go_on;
     };
@@ -258,8 +261,8 @@ Called<ScopeTrace> trace_of_scope(ApiCalls& api, const std::string& slug,
     // This comes last, because a caller may lack the right to it, and the ledger records a 403.
     const auto workspace = api.object_in(api.get("/v1/workspaces/" + url_encoded(slug)), {"slug"});
     const auto is_listed = [&](const JsonValue& entry) { return text_at(entry, "name") == scope; };
-    const bool lists_it =
-        workspace && std::ranges::any_of(items_at(*workspace, "scopes"), is_listed);
+    if (!workspace) return ScopeTrace::covered;  // it may list the scope
+    const bool lists_it = std::ranges::any_of(items_at(*workspace, "scopes"), is_listed);
     return lists_it ? ScopeTrace::named : trace;
 }
 
