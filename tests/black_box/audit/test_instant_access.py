@@ -110,9 +110,6 @@ class ClockSetBack(SetBackCase):
         asked = ("audit", "report", "access", "--workspace", home, "--scope")
         self.assertNotIn("spelling", self.cli(*asked, "brief:read").stderr)
         self.assertIn("spelling", self.cli(*asked, "brief:raed", status=ERROR).stderr)
-        everywhere = self.cli("audit", "report", "access", "--scope", "brief:raed", status=ERROR)
-        self.assertIn("spelling", everywhere.stderr)
-        self.cli("audit", "report", "access", "--scope", "keys:check")
 
     def test_a_limit_that_was_wider_for_no_time_adds_a_row(self):
         narrow, wide = {"agent": ["a:read"]}, {"agent": ["a:read", "b:write"]}
@@ -322,3 +319,12 @@ class OnEveryNode(ClusterCase):
         second = self.revoke_at_once(self.cluster.wait_for_leader(other_than=leader), home)
         leader.start()
         self.assert_all_list(home, [first, second])
+
+
+class WithoutWildcards(ExportCase):
+    def test_a_scope_that_no_workspace_knows_is_an_error(self):
+        self.key(self.workspace(), scopes=["brief:read"])
+        asked = "audit", "report", "access", "--scope"
+        self.assertIn("spelling", self.cli(*asked, "brief:raed", status=ERROR).stderr)
+        for scope in ("brief:read", "keys:check"):
+            self.cli(*asked, scope)

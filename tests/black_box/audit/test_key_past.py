@@ -198,12 +198,14 @@ class Migrated(PastCase):
             self.assertIn(finding, self.check(folder, source, status=INTEGRITY))
 
 
-class FromFile(PastCase):
+class DoubtfulFile(PastCase):
     def test_a_use_before_the_creation_stays_unknown_with_a_notice(self) -> None:
         said = self.import_file([(400, 100), (100, 400)])
         self.assertIn("a use before the key's creation in line 3", said)
         self.assertEqual(self.names("useUnknownSince=-90d"), ["key 1"])
 
+
+class FromFile(PastCase):
     def test_reports_list_and_prove_the_idle_and_old_among_two_thousand_keys(self) -> None:
         self.import_file(
             (400 if number < 708 else 200, 100 if number < 1404 else 1) for number in range(2000)

@@ -8,6 +8,7 @@ import time
 
 from harness.budget import budget
 from harness.cases import rfc3339, wait_past
+from harness.cluster import STEADY_ELECTION
 from harness.light_edge import short_leases
 from harness.moved_clock import clock_off_by
 from harness.program import Server, eventually, run_program
@@ -80,7 +81,7 @@ class TheFile(SavedFeedCase):
             self.assertEqual(self.code_at(edge), "revoked")
 
     def test_only_a_refusal_by_its_own_ledger_keeps_an_edge_from_its_file(self):
-        edge, other = self.far_edge().start(), Server()
+        edge, other = self.far_edge().start(), Server(STEADY_ELECTION)
         self.addCleanup(other.close)
         other.init()
         edge.kill()
