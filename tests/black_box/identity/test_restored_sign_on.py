@@ -1,6 +1,8 @@
 """After a restore, nobody signs in with more than the newer copy would give them."""
 
 from harness.program import Server
+from retention.erased_data import files_with
+from storage.backups import CONFLICT
 
 from identity.people_case import ROLES, PeopleCase
 
@@ -14,13 +16,24 @@ class RestoredSignOn(PeopleCase):
         self.addCleanup(self.restored.close)
         self.cli("backup", "--to", self.restored.directory / "backup")
 
-    def restore(self) -> None:
-        data, log_key = self.restored.data, self.server.data / "log.key"
+    def restore(self, *flags: object, status: int = 0) -> str:
+        data = self.restored.data
+        flags = flags or ("--log-key", self.server.data / "log.key")
         backup = self.restored.directory / "backup"
-        self.cli("restore", "--from", backup, "--data", data, "--log-key", log_key)
+        done = self.cli("restore", "--from", backup, "--data", data, *flags, status=status)
         self.cli("audit", "verify", "--data", data, "--derived")
         self.anonymous = self.restored.start().client()
         self.root = self.restored.client(self.server.root_token)
+        return str(done.stdout)
+
+    def copy_then_erase(self, *erasures: dict) -> tuple[object, ...]:
+        """The flags for a copy from before the erasures, and for their list."""
+        copy, listed = self.restored.directory / "copy", self.restored.directory / "list"
+        self.cli("backup", "--to", copy)
+        for body in erasures:
+            self.assertIn(self.root.post("/v1/erasures", body).status, (200, 202))
+        listed.write_text(self.cli("erasures", "list", "--for-restore").stdout)
+        return "--with", copy, "--erasures", listed, "--log-key", self.server.saved_key()
 
     def role_of(self, *groups: str) -> str | None:
         answer = self.try_sign_in(sub=self.login + "".join(groups), email=None, groups=groups)
@@ -76,3 +89,26 @@ class RestoredSignOn(PeopleCase):
             self.refused(self.try_sign_in(sub=sub, email="new@example.com"), 403, "person_blocked")
         self.expect(self.invite(), 201)
         self.expect(self.try_sign_in(sub="revoked"), 201)
+
+    def test_a_copy_from_before_an_erasure_brings_no_person_or_invitation_back(self) -> None:
+        self.back_up()
+        invited, mentioned = f"invited{self.email}", f"{self.login}subject"
+        people = [self.sign_in()[1], self.sign_in(sub=mentioned, email=None, name="Lee")[1]]
+        for person in people:
+            self.act(person, "revoke")
+        invitation = self.expect(self.invite(email=invited), 201)["id"]
+        erasures = {"owner": self.email}, {"owner": invited}, {"mentions": [mentioned]}
+        said = self.restore(*self.copy_then_erase(*erasures), status=CONFLICT)
+        left = said.split("before callers return:")[1]
+        for line in (*(f"{person}: blocked" for person in people), f"{invitation}: invited"):
+            self.assertIn(line, left)
+        self.assertNotIn(self.login, str(self.expect(self.root.get("/v1/people"))))
+        self.restored.stop()
+        self.assertFalse(files_with(self.restored.data, [self.login]))
+
+    def test_a_block_in_one_copy_outlasts_an_erasure_that_only_the_list_has(self) -> None:
+        person = self.sign_in()[1]
+        self.back_up()
+        self.act(person, "revoke")
+        self.restore(*self.copy_then_erase({"owner": self.email}))
+        self.refused(self.try_sign_in(), 403, "person_blocked")

@@ -29,11 +29,6 @@
 namespace keyledger { inline namespace tools {
 namespace {
 
-struct ListedErasures {
-    std::map<KeyId, std::vector<ErasedKey>> times;
-    std::set<ErasedValue> values;
-};
-
 // Off the front of the text, up to the separator or the end.
 std::string_view take_until(std::string_view& text, char separator) {
     const std::size_t end = std::min(text.find(separator), text.size());
@@ -50,7 +45,7 @@ std::optional<std::uint64_t> take_listed_number(std::string_view& line) {
     return number;
 }
 
-// Adds what a line says of events before `end`, by an erasure from then on. False if it is none.
+// Adds what a line says of an erasure from the event `end` on. False if it is none.
 bool add_line(std::string_view line, std::uint64_t end, ListedErasures& listed) {
     const auto seq = take_listed_number(line);
     const std::string_view what = take_until(line, ' ');
@@ -58,14 +53,18 @@ bool add_line(std::string_view line, std::uint64_t end, ListedErasures& listed) 
         const auto event = take_listed_number(line), row = take_listed_number(line);
         const auto time = parse_rfc3339(line);
         if (!seq || !event || !row || !time || !std::in_range<std::uint32_t>(*row)) return false;
-        if (*seq >= end && *event < end)
+        if (*seq < end) return true;
+        if (what == "owner" || what == "metadata") listed.named_events.insert(*event);
+        if (*event < end)
             listed.values.insert({*event, *time, ordinal, static_cast<std::uint32_t>(*row)});
         return true;
     }
     const auto key = parse_key_id(what);
     const auto from = take_listed_number(line), until = take_listed_number(line);
     if (!seq || !key || !from || !until || !line.empty()) return false;
-    if (*seq >= end && *from < end)
+    if (*seq < end) return true;
+    listed.named_keys.insert(to_text(*key));
+    if (*from < end)
         listed.times[*key].push_back({.key = *key, .from = *from, .until = std::min(*until, end)});
     return true;
 }
@@ -169,25 +168,27 @@ bool add_erasure_event(const JsonValue& data, std::uint64_t end, ListedErasures&
     return is_sound;
 }
 
-Result<ListedErasures, Failure> listed_erasures(const KnownErasures& known, const std::string& head,
-                                                std::uint64_t end) {
+}  // namespace
+
+Result<ListedErasures, Failure> list_erasures(const EventLog& log, const Tables& tables,
+                                              std::uint64_t events, const KnownErasures& known) {
+    const std::string head = head_of(log, tables);
     ListedErasures listed;
+    listed.file = known.file;
     for (const std::string& list : known.lists)
-        if (const auto added = add_list(list, head, end, listed); !added)
+        if (const auto added = add_list(list, head, events, listed); !added)
             return Failure{"the backup's list " + added.error(), ExitCode::usage};
     for (const JsonValue& data : known.events)
-        if (!add_erasure_event(data, end, listed))
+        if (!add_erasure_event(data, events, listed))
             return Failure{"an erasure in a newer copy is damaged", ExitCode::integrity};
     if (known.file.empty()) return listed;
     const FileText read = within_line_limit(read_file(known.file, erasure_list_bytes_max));
     if (!read.problem.empty())
         return Failure{known.file + " can't be read: " + read.problem, ExitCode::error};
-    if (const auto added = add_list(read.text, head, end, listed); !added)
+    if (const auto added = add_list(read.text, head, events, listed); !added)
         return Failure{known.file + ' ' + added.error(), ExitCode::usage};
     return listed;
 }
-
-}  // namespace
 
 Result<void, Failure> check_erasure_file(const std::string& file) {
     std::error_code error;
@@ -196,14 +197,14 @@ Result<void, Failure> check_erasure_file(const std::string& file) {
                    " bytes"};
 }
 
-Result<void, Failure> erase_again(EventLog& log, Tables& tables, std::uint64_t events,
-                                  const KnownErasures& known, std::string& told) {
-    ListedErasures listed = TRY(listed_erasures(known, head_of(log, tables), events));
+Result<void, Failure> erase_again(EventLog& log, Tables& tables, ListedErasures listed,
+                                  std::string& told) {
+    const std::string file = listed.file;
     std::set<WebhookId> without_url;
     EraseValues erase = repeated_erasure(log, tables, std::move(listed), without_url);
     const std::size_t keys = erase.keys.size(), values = erase.values.size();
     if (keys + values == 0) {
-        if (!known.file.empty()) told += known.file + " has no erasure that this ledger lacks\n";
+        if (!file.empty()) told += file + " has no erasure that this ledger lacks\n";
         return {};
     }
     told +=

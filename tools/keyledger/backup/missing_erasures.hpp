@@ -8,6 +8,8 @@
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,10 +25,23 @@ struct KnownErasures {
     std::vector<JsonValue> events{};   // the data of a newer copy's ValuesErased
 };
 
-// Erases in `log` what later events had erased of its first `events`. `tables` are restored from
-// it. Copies stay in the ledger's files until its first start. `told` gets what the user should
-// know about it, in lines.
-Result<void, Failure> erase_again(EventLog& log, Tables& tables, std::uint64_t events,
-                                  const KnownErasures& known, std::string& told);
+struct ListedErasures {
+    std::string file;  // as in KnownErasures
+    // What they erase of the kept events.
+    std::map<KeyId, std::vector<ErasedKey>> times;
+    std::set<ErasedValue> values;
+    // The keys that they name, and the events that lose an owner or metadata, kept or not.
+    std::set<std::string> named_keys;
+    std::set<std::uint64_t> named_events;
+};
+
+// The erasures that came after the first `events` of `log`. `tables` are restored from it.
+Result<ListedErasures, Failure> list_erasures(const EventLog& log, const Tables& tables,
+                                              std::uint64_t events, const KnownErasures& known);
+
+// Copies stay in the ledger's files until its first start. `told` gets what the user should know
+// about it, in lines.
+Result<void, Failure> erase_again(EventLog& log, Tables& tables, ListedErasures listed,
+                                  std::string& told);
 
 }}  // namespace keyledger::tools

@@ -6,7 +6,7 @@
 //      finds, but once the name is gone, nothing could say whom to keep out.
 //   3. Repeat the erasures. They reach only the kept events, so they come before any event that
 //      could state an erased value again.
-//   4. Repeat all restrictions.
+//   4. Repeat all restrictions, except those that would state an erased value again.
 
 #include "tools/keyledger/backup/newer_copies.hpp"
 
@@ -27,6 +27,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -87,20 +88,29 @@ std::uint64_t read_despite_damage(const EventLog& log, std::uint64_t seq,
     return unread;
 }
 
+// An erasure may be newer than the copy, which then still shows the values.
+void mark_erased(LostChanges& lost, const ListedErasures& listed) {
+    const auto is_named = [&](std::uint64_t seq) { return listed.named_events.contains(seq); };
+    for (auto& [id, key] : lost.keys)
+        key.is_erased =
+            listed.named_keys.contains(id) || std::ranges::any_of(key.stated_in, is_named);
+}
+
 // The changes of step 2.
 LostChanges blocks_before_erasures(const LostChanges& lost) {
+    std::map<std::string, std::uint64_t> erased_at;
+    for (const LostEvent& event : lost.others)
+        if (event.type == ValuesErased::event_kind.name)
+            for (const JsonValue& erased : items_at(event.after, "keys"))
+                erased_at[text_at(erased, "keyId")] = event.seq;
     LostChanges blocks;
-    for (const LostEvent& event : lost.others) {
-        if (event.type != ValuesErased::event_kind.name) continue;
-        for (const JsonValue& erased : items_at(event.after, "keys")) {
-            const auto key = lost.keys.find(text_at(erased, "keyId"));
-            if (key == lost.keys.end() || key->second.workspace != system_slug) continue;
-            LostKey block = key->second;
-            block.revoked &= block.changed_seq < event.seq;  // erasures revoke people too
-            block.after = json_object();
-            block.rotations.clear();
-            if (block.created.empty()) blocks.keys.insert_or_assign(key->first, std::move(block));
-        }
+    for (const auto& [id, key] : lost.keys) {
+        if (!key.is_erased || key.workspace != system_slug || !key.created.empty()) continue;
+        LostKey& block = blocks.keys[id] = key;
+        if (const auto at = erased_at.find(id); at != erased_at.end())
+            block.revoked &= block.changed_seq < at->second;  // erasures revoke people too
+        block.after = json_object();
+        block.rotations.clear();
     }
     return blocks;
 }
@@ -128,14 +138,17 @@ public:
         node_.emplace(ledger_.log, tables_, history_, system_clock(), ledger_.keys);
         node_->commit_by(std::bind_front(&CopyRepeater::commit, this));
         for (OpenedCopy& copy : opened_) TRY(find_losses(copy));
-        for (const LostChanges& lost : losses_) {
-            if (!undoes()) TRY(restrict_like(blocks_before_erasures(lost)));
+        for (const LostChanges& lost : losses_)
             for (const LostEvent& event : lost.others)
                 if (event.type == ValuesErased::event_kind.name)
                     erasures.events.push_back(event.after);
+        ListedErasures listed = TRY(list_erasures(ledger_.log, tables_, ledger_.kept, erasures));
+        for (LostChanges& lost : losses_) {
+            mark_erased(lost, listed);
+            if (!undoes()) TRY(restrict_like(blocks_before_erasures(lost)));
         }
         writer_.reset();  // the erasure has its own, and only one may be open
-        TRY(erase_again(ledger_.log, tables_, ledger_.kept, erasures, done_.told));
+        TRY(erase_again(ledger_.log, tables_, std::move(listed), done_.told));
         for (LostChanges& lost : losses_) TRY(restrict_like(std::move(lost)));
         tell_restrictions();
         return done_;

@@ -324,8 +324,13 @@ private:
         for (const JsonValue& other : people_with(address))
             if (keeps_out(other) && value_at(other, "metadata") == subject) return;
         Difference difference;
-        difference.miss("blocked", json_truth(true));
-        difference.repair.commands = block_of_person(person, is_free(address) ? address : "", now_);
+        if (lost.is_erased) {  // a new record would bring the subject back
+            difference.leave("blocked", json_truth(true));
+        } else {
+            difference.miss("blocked", json_truth(true));
+            difference.repair.commands =
+                block_of_person(person, is_free(address) ? address : "", now_);
+        }
         report({"person", id, lost.workspace}, person, lost, std::move(difference));
     }
 
@@ -360,7 +365,7 @@ private:
         }
         Difference difference;
         difference.lose("created", key);
-        if (!is_repeated && is_free(address) && address.contains('@') &&
+        if (!is_repeated && !lost.is_erased && is_free(address) && address.contains('@') &&
             !items_at(key, "scopes").empty()) {
             difference.miss("invited", json_truth(true));
             if (blocks) difference.miss("suspended", json_truth(true));

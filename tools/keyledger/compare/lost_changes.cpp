@@ -48,8 +48,13 @@ struct LossAdder {
     }
     bool create_workspace() const { return create(workspace()); }
     bool change_workspace() const { return change(workspace()); }
-    bool create_key() const { return create(key()); }
-    bool change_key() const { return change(key()); }
+    LostKey& stated_key() const {
+        LostKey& stated = key();
+        stated.stated_in.push_back(stated.seq);
+        return stated;
+    }
+    bool create_key() const { return create(stated_key()); }
+    bool change_key() const { return change(stated_key()); }
 
     bool rotate() const {
         const auto version = number_at(data, "secretVersion");

@@ -49,6 +49,8 @@ struct LostKey : LostRecord {
     std::vector<LostRotation> rotations;
     std::map<std::string, LostAmounts> units;  // by meter; "" stands for the cost
     std::uint64_t changed_seq = 0;             // unlike `seq`, never that of a check
+    std::vector<std::uint64_t> stated_in;      // the events that set its settings
+    bool is_erased = false;  // by any erasure that a restore knows, even one that the copy lacks
 };
 
 // An event that concerns the whole ledger.
