@@ -58,8 +58,38 @@ class RestoredSignOn(PeopleCase):
     def test_a_weaker_rule_that_was_put_first_still_holds_its_people_back(self) -> None:
         self.back_up()
         self.configure(roles=[CONTRACTORS, *ROLES])
-        self.restore()
+        self.assertIn("identity document: sso.roles", self.restore(status=CONFLICT))
         self.assertIn(self.role_of("contractors", "admins"), (None, "read"))
+
+    def test_sign_on_or_an_issuer_that_both_copies_have_is_never_dropped_silently(self) -> None:
+        self.back_up()
+        issuers = [{"issuer": self.provider.issuer, "jwks": self.provider.jwks()}]
+        self.expect(
+            self.root.put("/v1/identity", self.identity(clientId="new") | {"issuers": issuers})
+        )
+        said = self.restore(status=CONFLICT)
+        self.assertIn(f"identity document: issuer {self.provider.issuer}, all of sso", said)
+
+    def test_a_new_label_still_ends_sessions_and_break_glass_keys_stay_watched(self) -> None:
+        old, added = (self.admin(["keys:read"]).id for _ in range(2))
+        self.expect(self.root.put("/v1/identity", self.identity() | {"breakGlass": [old]}))
+        session, _ = self.sign_in()
+        self.back_up()
+        keys = {"breakGlass": [added, self.admin(["keys:read"]).id]}
+        self.expect(self.root.put("/v1/identity", self.identity(label="New") | keys))
+        self.restore()
+        self.expect(self.restored.client(session.token).get("/v1/session"), 401)
+        self.assertCountEqual(
+            self.expect(self.root.get("/v1/identity"))["breakGlass"], [old, added]
+        )
+        self.assertEqual(self.role_of("admins"), "all")
+
+    def test_another_url_is_left_to_the_operator(self) -> None:
+        self.back_up()
+        self.expect(
+            self.root.put("/v1/identity", self.identity() | {"url": "http://127.0.0.1:8471"})
+        )
+        self.assertIn("identity document: url", self.restore(status=CONFLICT))
 
     def test_a_new_requirement_holds_and_older_sessions_end(self) -> None:
         session, _ = self.sign_in()

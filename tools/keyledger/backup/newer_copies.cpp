@@ -278,8 +278,9 @@ private:
             done_.exit_code = ExitCode::conflict;
         if (has_narrowed_sign_on_)
             done_.told +=
-                "the identity document now admits only those whom both copies do; "
-                "`keyledger keys compare -o json` shows the newer one, if it differs\n";
+                "the identity document now gives nobody more than either copy does, and may keep "
+                "out people whom both admit; `keyledger keys compare -o json` shows the newer one, "
+                "if it differs\n";
         if (!done_.is_complete) done_.told += "the ledger refused some: see the errors above\n";
         if (has_ended_invitation_)
             done_.told +=

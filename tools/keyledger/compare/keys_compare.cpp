@@ -554,7 +554,10 @@ private:
         const ExitCode read = api_.each_item("/v1/events", {{"type", "IdentitySet"}}, take);
         if (read != ExitCode::success) failed_ = read;
         Difference difference;
-        if (here.kind == JsonKind::null) difference.lose("created", lost.after);
+        if (here.kind == JsonKind::null) {
+            difference.lose("created", lost.after);
+            here = json_object();
+        }
         if (!is_restore_ || !narrow_identity(here, lost.after, difference))
             for (const JsonValue& ours : here.items)
                 if (const JsonValue& theirs = value_at(lost.after, ours.name); theirs != ours)
@@ -570,13 +573,25 @@ private:
         };
         const auto ours = parse(here), theirs = parse(there);
         if (!ours || !theirs) return false;
-        const IdentityDocument both =
-            narrower_identity(ours->document, theirs->document, [this](const std::string& slug) {
+        const IdentityDocument both = narrower_identity(
+            ours->document, theirs->document,
+            [this](const std::string& slug) {
                 return fetch("/v1/workspaces/", slug).kind != JsonKind::null;
+            },
+            [this](const KeyId& key) {
+                return fetch("/v1/keys/", to_text(key)).kind != JsonKind::null;
             });
         if (both.sso != ours->document.sso) difference.miss("sso", value_at(there, "sso"));
         if (both.issuers != ours->document.issuers)
             difference.miss("issuers", value_at(there, "issuers"));
+        if (both.break_glass != ours->document.break_glass)
+            difference.miss("breakGlass", value_at(there, "breakGlass"));
+        for (const std::string& part : dropped_sign_on(ours->document, theirs->document, both))
+            difference.leave(part, json_truth(true));
+        // Only the operator knows at which of the two the restored server will be reached.
+        const std::string& url = theirs->document.url;
+        if (!url.empty() && !both.url.empty() && url != both.url)
+            difference.leave("url", json_text(url));
         difference.repair.commands.emplace_back(SetIdentity{both});
         return true;
     }

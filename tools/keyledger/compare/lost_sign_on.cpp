@@ -56,7 +56,11 @@ std::vector<RoleRule> narrower_roles(const std::vector<RoleRule>& here,
 }  // namespace
 
 IdentityDocument narrower_identity(IdentityDocument here, const IdentityDocument& there,
-                                   const std::function<bool(const std::string&)>& has_workspace) {
+                                   const std::function<bool(const std::string&)>& has_workspace,
+                                   const std::function<bool(const KeyId&)>& has_key) {
+    for (const KeyId& key : there.break_glass)
+        if (!std::ranges::contains(here.break_glass, key) && has_key(key))
+            here.break_glass.push_back(key);
     std::erase_if(here.issuers, [&](const TrustedIssuer& issuer) {
         return !std::ranges::contains(there.issuers, issuer);
     });
@@ -73,12 +77,33 @@ IdentityDocument narrower_identity(IdentityDocument here, const IdentityDocument
             ours.require.insert(at, claim);
     }
     if (has_both) {
+        ours.label = there.sso->label;  // changing it is the way to end all sessions
         ours.session_lifetime = std::min(ours.session_lifetime, there.sso->session_lifetime);
         ours.roles = narrower_roles(ours.roles, there.sso->roles, has_workspace);
     } else {
         here.sso.reset();
     }
     return here;
+}
+
+std::vector<std::string> dropped_sign_on(const IdentityDocument& here,
+                                         const IdentityDocument& there,
+                                         const IdentityDocument& both) {
+    std::vector<std::string> parts;
+    for (const TrustedIssuer& one : here.issuers)
+        if (there.find_issuer(one.issuer) && !both.find_issuer(one.issuer))
+            parts.push_back("issuer " + one.issuer);
+    if (!here.sso || !there.sso) return parts;
+    const auto is_dropped = [&](const RoleRule& rule) {
+        return is_shadowed(rule, here.sso->roles) && is_shadowed(rule, there.sso->roles) &&
+               !is_shadowed(rule, both.sso->roles);
+    };
+    if (!both.sso)
+        parts.emplace_back("all of sso");
+    else if (std::ranges::any_of(here.sso->roles, is_dropped) ||
+             std::ranges::any_of(there.sso->roles, is_dropped))
+        parts.emplace_back("sso.roles");
+    return parts;
 }
 
 std::vector<Command> block_of_person(const JsonValue& person, const std::string& address,
