@@ -98,10 +98,12 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeEdgeGroup& 
     if (command.token) {
         set.token = *command.token;
         const auto& older = group.older_token;
+        // With one token there is room for the new one, so nothing has to end early.
+        const bool has_two = older && given.now < older->valid_until;
         if (command.grace == Duration::zero() || group.token == no_group_token) {
             set.older_token.reset();
-        } else if (command.ends != ChangeEdgeGroup::Ends::current) {
-            if (!command.ends && older && given.now < older->valid_until)
+        } else if (!has_two || command.ends != ChangeEdgeGroup::Ends::current) {
+            if (has_two && !command.ends)
                 return Rejection{Refusal::grace_unfinished, "", {to_rfc3339(older->valid_until)}};
             set.older_token = {group.token, given.now + command.grace};
         }

@@ -144,6 +144,12 @@ class SecondRotation(LeakCase):
         tokens.append(self.expect(self.root.post(path, {"grace": "0s"}))["token"])
         self.assertEqual(list(map(self.is_accepted, tokens)), [False, False, False, True])
 
+    def test_a_groups_only_token_gets_its_grace_period_whichever_is_to_end(self):
+        group = self.group(self.home)
+        body = {"end": "current", "grace": "1h"}
+        new = self.expect(self.root.post(f"{GROUPS}/{group.id}:rotate", body))["token"]
+        self.assertEqual(list(map(self.is_accepted, (group.token, new))), [True, True])
+
 
 class Leaks(LeakCase):
     def test_a_replaced_token_ends_alone_and_a_holder_can_end_the_current_one(self):

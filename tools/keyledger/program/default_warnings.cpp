@@ -65,8 +65,8 @@ constexpr RiskyDefault risky_defaults[] = {
     {"edge-groups create", "disclose",
      "without --disclose, names, owners and metadata are empty in the responses of these edges"},
     {"edge-groups rotate", "grace",
-     "warning: the old token works for another 24 hours; if it has leaked, rotate with --grace 0s",
-     [](const CommandLine& line) { return line.value("end") != "current"; }},
+     "warning: an old token still works, by default for 24 hours; if it has leaked, rotate with "
+     "--grace 0s"},
 };
 
 void warn_of_risky_defaults(const CommandLine& line) {
