@@ -8,7 +8,7 @@ from harness.cluster import Cluster
 from harness.program import eventually, run_program
 from harness.receiver import ALLOW_LOOPBACK, Receiver
 
-from storage.backups import INTEGRITY, BackupCase
+from storage.backups import CONFLICT, INTEGRITY, BackupCase
 
 
 class Trial(BackupCase):
@@ -64,6 +64,14 @@ class Trial(BackupCase):
         cluster.wait_until_applied(trial)
         trial.stop()
         self.assertEqual(select.select(listeners, [], [], 0)[0], [])
+
+    def test_a_trial_succeeds_although_a_key_has_got_another_owner_since(self):
+        key, backup = self.key(self.workspace(), owner="ada"), self.place("backup")
+        self.take(backup)
+        self.expect(self.root.patch(f"/v1/keys/{key.id}", {"owner": "bo"}))
+        self.restore(backup, self.place("real"), "--log-key", self.log_key, status=CONFLICT)
+        done = self.restore(backup, self.place("trial"), "--log-key", self.log_key, "--trial")
+        self.assertIn(f"key {key.id}: owner", done.stdout)
 
     def test_a_trial_finds_that_the_saved_signing_key_is_wrong(self):
         backup, other = self.place("backup"), self.place("other")

@@ -61,7 +61,10 @@ public:
 
     MayFail run();
     std::string summary() const;
-    ExitCode exit_code() const { return repeated_.exit_code; }
+    // No callers return to a trial, so the changes that it lists are nobody's to repeat.
+    ExitCode exit_code() const {
+        return line_.has("trial") ? ExitCode::success : repeated_.exit_code;
+    }
     // Of the backup.
     const KnownCluster& cluster() const { return cluster_; }
 
