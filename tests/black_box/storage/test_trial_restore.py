@@ -69,8 +69,9 @@ class Trial(BackupCase):
         key, backup = self.key(self.workspace(), owner="ada"), self.place("backup")
         self.take(backup)
         self.expect(self.root.patch(f"/v1/keys/{key.id}", {"owner": "bo"}))
-        self.restore(backup, self.place("real"), "--log-key", self.log_key, status=CONFLICT)
-        done = self.restore(backup, self.place("trial"), "--log-key", self.log_key, "--trial")
+        flags = ("--log-key", self.server.data / "log.key")
+        self.restore(backup, self.place("real"), *flags, status=CONFLICT)
+        done = self.restore(backup, self.place("trial"), *flags, "--trial")
         self.assertIn(f"key {key.id}: owner", done.stdout)
 
     def test_a_trial_finds_that_the_saved_signing_key_is_wrong(self):
