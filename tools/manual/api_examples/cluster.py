@@ -48,7 +48,7 @@ def edges(api: Recorder) -> None:
     api.show_stream(
         "followEdgeFeed",
         note="The token is that of the edge group. The response has no end: stop it with Ctrl-C.",
-        query={"version": 7, "nonce": "f3a1c07e"},
+        query={"version": 8, "nonce": "f3a1c07e"},
         headers={"Authorization": f"Bearer {group['token']}"},
         output="feed.bin",
     )
