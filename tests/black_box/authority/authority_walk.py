@@ -29,7 +29,15 @@ from authority.authority_model import KEY_ID, OPENED, Caller, Model, Step
 from authority.authority_rules import DAY, LIMITS, SYSTEM, may_call, ranges_within
 from authority.customer_limits import CustomerLimits, body_of_check, customer_of
 from authority.identity_moves import IdentityMoves
-from authority.live_values import CLOCK_STEP, ENVIRONMENTS, PLANS, SOURCES, LiveValues, digest_of
+from authority.live_values import (
+    CLOCK_STEP,
+    ENVIRONMENTS,
+    OWNERS,
+    PLANS,
+    SOURCES,
+    LiveValues,
+    digest_of,
+)
 from authority.random_requests import Request, RequestMaker
 
 # No address is trusted, so that every caller has only what its token gives it.
@@ -144,6 +152,8 @@ class Walk:
                 # So a response that depends on timing doesn't change all later requests.
                 self.choice.seed(f"{self.seed} {move}")
                 yield from self._move()
+                if self.focus is ON_CUSTOMERS and move % 60 == 0:
+                    yield from self._create_in_new_session()
             yield from self._send_the_rest()
             for steps in (9, 70, 140):  # past the end of every session
                 yield from self._move_clock(steps)
@@ -273,6 +283,21 @@ class Walk:
             eventually(lambda n=count: steps_of_newest() >= n, 20, "the unused key's next step")
         for how in billing_invariants.unused_keys(self.model, events):
             yield self._violation(WARNED, how, "changeWorkspace", None)
+
+    def _create_in_new_session(self):
+        """Most of the other portal sessions have ended, or are too narrow to create a key."""
+        workspace = self.choice.choice(("plain", "strict"))
+        body = {"owner": f"newcomer-{len(self.steps)}", "scopes": ["a:*", "b:read"]}
+        yield from self._ask_as_root("createPortalSession", body, workspace=workspace)
+        session = self.model.callers[-1]
+        if session.kind == "portal":
+            for _ in range(2):
+                yield from self._try(session, self.operations["createKey"], workspace)
+        # Newcomers have no limits, and their keys take turns from those who have.
+        keys = [key for key in self.model.keys.values() if key["owner"] in OWNERS]
+        customers = sorted({customer_of(key) for key in keys if key["workspace"] != SYSTEM})
+        for customer in self.choice.sample(customers, min(2, len(customers))):
+            yield from self._spend(customer, False)
 
     def _refund(self):
         """Any caller asks for more than a key was just charged."""

@@ -99,7 +99,9 @@ class Warnings(TerminalCase, MovedClockCase):
             message = self.unwritten(noun, "create", *flags, text_in=model)
             self.follow(message)
             rotate = (noun, "rotate", re.search(r"(\w+) was created", message)[1])
-            self.assertIn("ends at", self.unwritten(*rotate, "--grace", "1h"))
+            # The advice above has started a grace period, and a group has only two tokens.
+            room = ("--end", "older") if noun == "edge-groups" else ()
+            self.assertIn("ends at", self.unwritten(*rotate, "--grace", "1h", *room))
             self.assertIn("no longer works", self.unwritten(*rotate, "--grace", "0s"))
 
     def test_an_expiry_in_the_year_one_gets_a_warning(self) -> None:
